@@ -125,6 +125,11 @@ class QueueCommandsIT {
         assertThat(queue(cluster, "describe", "mail"))
                 .containsPattern("available +1")
                 .containsPattern("dead-letter queue +failed");
+        queue(cluster, "create", "spare");
+        assertThat(queue(cluster, "redrive", "spare")).contains("name their destination with --to");
+        queue(cluster, "create", "source", "--max-receives", "1", "--dead-letter-queue", "spare");
+        assertThat(queue(cluster, "delete", "spare")).contains("is the dead-letter queue of source", "is deleted");
+        queue(cluster, "delete", "source");
 
         queue(cluster, "create", "jobs.fifo", "--ordered");
         assertThat(queue(cluster, "send", "jobs.fifo", "x")).contains("needs a group ID");

@@ -94,6 +94,8 @@ await check(page, "a queue's shorter retention asks for the name, and is shown u
 
 await check(page, 'an edit that drops a column asks for the name', async () => {
   await go(page, '/schemas/secret-schema');
+  await button(page, 'Edit').waitFor();
+  await fitsAPhone(page, 'schema');
   await button(page, 'Edit').click();
   await dialog(page).getByLabel('Columns').fill('id integer');
   await asksForName(page, 'to confirm', 'Save');
@@ -125,6 +127,27 @@ await check(page, 'access: the commands for groups, the last administrator, and 
   await simulator.getByText('allowed', { exact: true }).waitFor({ state: 'detached' });
 });
 
+await check(page, 'replacing a policy or a password asks for the name', async () => {
+  await go(page, '/access');
+  await act(page, button(page, 'Create a policy'), { Name: 'secret-policy' }, 'Create');
+  const policies = panel(page, 'Policies');
+  await button(policies.getByRole('row', { name: /^secret-policy/ }), 'Show').click();
+  await button(policies, 'Change').click();
+  await asksForName(page, 'replaces the present one', 'Change');
+  await page.keyboard.press('Escape');
+  const boss = panel(page, 'Users').getByRole('row', { name: /^secret-boss / });
+  await act(page, button(boss, 'Set password'), { 'New password': 'temporary', 'Repeat it': 'temporary' }, 'Set the password');
+  await button(boss, 'Delete password').waitFor();
+  await button(boss, 'Set password').click();
+  await asksForName(page, 'replaces the current password', 'Set the password');
+});
+
+await check(page, 'the balancer fits a phone', async () => {
+  await go(page, '/balance');
+  await button(page, 'Pause').waitFor();
+  await fitsAPhone(page, 'balance');
+});
+
 await check(page, 'a list that is cut off says so', async () => {
   for (let batch = 0; batch < 200; batch += 10) {
     await Promise.all(Array.from({ length: 10 }, (_, i) => call(page, 'AccessService/PutIdentity', { identity: { name: `user/many-${batch + i}` } })));
@@ -154,7 +177,7 @@ for (const path of PAGES) {
 }
 await stranger.close();
 
-await check(page, 'two tabs share one retry, which outlives a tab and the leader', async () => {
+await check(page, 'two tabs share one retry, which outlives a tab and the leader, and can be stopped', async () => {
   const other = await tab(page.context());
   const tabs = [page, other];
   for (const one of tabs) await go(one, `/deliveries/${delivery}`);
@@ -169,9 +192,13 @@ await check(page, 'two tabs share one retry, which outlives a tab and the leader
   await page.reload();
   await seen(page, 'Retrying: 0 delivered');
   await call(page, 'DeliveryService/StartDeliveryRetry', { name: delivery });
+  await button(page, 'Stop').click();
+  await seen(page, 'Stopping after the current object');
   const held = await control('release');
   require(held.length === 1, `the endpoint has got ${held} at once`);
-  await seen(page, 'The retry has ended: 3 delivered, 0 failed again');
+  await seen(page, /The retry was stopped: [1-3] delivered, 0 failed again/);
+  await button(page, 'Retry all').click();
+  await seen(page, /The retry has ended: [0-2] delivered, 0 failed again/);
   await seen(page, 'No failed records were found.');
   const all = await control('count');
   require(new Set(all).size === all.length, `the endpoint has got ${all}`);
