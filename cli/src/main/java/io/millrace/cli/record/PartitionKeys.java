@@ -35,8 +35,7 @@ public interface PartitionKeys {
      * @return null for an empty row, which holds no record
      * @throws BadRecordException when the line has none
      */
-    @Nullable
-    String keyOf(byte[] line);
+    @Nullable String keyOf(byte[] line);
 
     /** The same key for every line. */
     static PartitionKeys fixed(String key) {

@@ -63,8 +63,7 @@ public final class TopicCommand {
                             names = {"-c", "--config"},
                             paramLabel = "NAME=VALUE",
                             description = CONFIG)
-                    @Nullable
-                    Map<String, String> configs,
+                    @Nullable Map<String, String> configs,
             @Mixin IfNotExists ifNotExists)
             throws IOException {
         Map<String, String> wanted = Objects.requireNonNullElse(configs, Map.of());

@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** The stored producers of one shard. The shard makes one call at a time. */
 public interface ProducerRows {
 
-    @Nullable
-    ProducerMemory get(ProducerId producer);
+    @Nullable ProducerMemory get(ProducerId producer);
 
     /** Visits all producers in the order of their IDs, without having them all on the heap. */
     void forEach(BiConsumer<ProducerId, ProducerMemory> visitor);

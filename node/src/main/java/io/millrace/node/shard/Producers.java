@@ -91,8 +91,7 @@ final class Producers {
     }
 
     /** Remembers a stored block; returns the producer that had to be forgotten for it, or null. */
-    @Nullable
-    ProducerId remember(ProducerId producer, ProducerBlock block, long logIndex, int limit) {
+    @Nullable ProducerId remember(ProducerId producer, ProducerBlock block, long logIndex, int limit) {
         ProducerMemory memory = memories.get(producer);
         if (memory != null) {
             memories.put(producer, memory.plus(block, logIndex));
