@@ -54,8 +54,7 @@ final class RegistryQueue {
 
     /** Adds a request. The result fails with OVERLOADED if too many are waiting. */
     <A> CompletableFuture<A> submit(Ticket ticket, Function<Tools, CompletableFuture<A>> task) {
-        Lane lane =
-                new Lane(ticket.caller().getPrincipal() + " " + ticket.caller().getSourceIp(), ticket.subject());
+        Lane lane = new Lane(Callers.client(ticket.caller()), ticket.subject());
         return queue.submit(lane, (long) ticket.bytes() + OVERHEAD_BYTES, () -> {
             if (ticket.context().isCancelled()) {
                 throw new MillraceException(
