@@ -9,7 +9,6 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.limits.Lane;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -48,12 +47,11 @@ public final class ReadTurns {
         Context call = Context.current();
         Lane lane = new Lane(Callers.client(Callers.current()), method);
         return barrier.get()
-                .thenCompose(current -> queue.supply(lane, 1, () -> {
+                .thenCompose(current -> queue.begin(lane, 1, () -> {
                     if (call.isCancelled()) {
                         throw new MillraceException(ErrorCode.TIMEOUT, "The call was canceled.");
                     }
                     return read.get();
-                }))
-                .thenCompose(Function.identity());
+                }));
     }
 }

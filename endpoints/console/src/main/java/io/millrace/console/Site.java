@@ -128,8 +128,9 @@ final class Site {
             if (SignIn.isFor(request)) {
                 return session(request);
             }
-            viewer = Optional.of(viewer(request));
-            return route(request, viewer.get());
+            Viewer known = viewer(request);
+            viewer = Optional.of(known);
+            return route(request, known);
         } catch (MillraceException e) {
             return refusal(request, e, viewer);
         } catch (RuntimeException e) {

@@ -163,13 +163,12 @@ public final class RegistryPort implements AutoCloseable {
         FairQueue queue = queue(request, route);
         Lane lane = new Lane(request.address(), route.target());
         // No thread waits for a password, because a few wrong ones would then hold up all other callers.
-        CompletableFuture<Answer> response = queue.supply(lane, 1, () -> {
-                    CompletableFuture<Caller> caller = identify(request, anonymous);
-                    return caller.isDone()
-                            ? caller.thenApply(handler)
-                            : caller.thenCompose(known -> queue.supply(lane, 1, () -> handler.apply(known)));
-                })
-                .thenCompose(Function.identity());
+        CompletableFuture<Answer> response = queue.begin(lane, 1, () -> {
+            CompletableFuture<Caller> caller = identify(request, anonymous);
+            return caller.isDone()
+                    ? caller.thenApply(handler)
+                    : caller.thenCompose(known -> queue.supply(lane, 1, () -> handler.apply(known)));
+        });
         return respond(route.operation(), anonymous, response, Responses::error);
     }
 

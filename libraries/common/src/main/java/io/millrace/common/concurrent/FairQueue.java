@@ -43,6 +43,8 @@ public final class FairQueue {
             Supplier<CompletableFuture<A>> work,
             CompletableFuture<A> result) {}
 
+    private record Begun<A>(CompletableFuture<A> result) {}
+
     private final Size size;
     private final Executor threads;
     private final TimeSource time;
@@ -82,6 +84,19 @@ public final class FairQueue {
      */
     public <A> CompletableFuture<A> supply(Lane lane, long cost, Supplier<A> work) {
         return submit(lane, cost, () -> CompletableFuture.completedFuture(work.get()));
+    }
+
+    /**
+     * Adds a task that gives up its slot when it returns, so that its future may wait for anything.
+     *
+     * @param <A> the type of the result
+     * @param lane whose task it is
+     * @param cost its part of the budget, which is positive
+     * @param work may block
+     * @return the result, which fails with OVERLOADED if the lane's share of the queue is full
+     */
+    public <A> CompletableFuture<A> begin(Lane lane, long cost, Supplier<CompletableFuture<A>> work) {
+        return supply(lane, cost, () -> new Begun<>(work.get())).thenCompose(Begun::result);
     }
 
     /**
