@@ -169,7 +169,7 @@ final class ResponseTransfers implements ServerInterceptor {
             }
         }
 
-        private boolean charge(int bytes) {
+        private synchronized boolean charge(int bytes) {
             TransferMemory.Hold held = hold();
             // Asking for twice the size leaves room for smaller responses.
             if (!isRead) {
