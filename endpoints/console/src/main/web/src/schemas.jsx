@@ -16,8 +16,9 @@ const columnsField = (value) => ({
 
 /** Whether an edit removes or changes a column, whose values deliveries then leave out or convert. */
 function dropsColumns(before, after) {
-  const lines = new Set(after.split('\n').map((line) => line.trim()));
-  return before.split('\n').some((line) => !lines.has(line.trim()));
+  const columns = (text) => new Set(text.split('\n').map((line) => line.trim().replace(/\s+/g, ' ')));
+  const kept = columns(after);
+  return [...columns(before)].some((column) => !kept.has(column));
 }
 
 const UsedBy = ({ schema }) =>

@@ -154,6 +154,7 @@ class PublicServicesTest {
                         "FindSchemaVersion",
                         "GetRegisteredSchema",
                         "GetSchemaVersion",
+                        "ListSchemaVersions",
                         "PutToDelivery",
                         "SendMessages",
                         "ReceiveMessages",

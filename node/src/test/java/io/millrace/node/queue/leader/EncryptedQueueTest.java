@@ -142,7 +142,8 @@ class EncryptedQueueTest {
         assertThat(bodies(calls.receive(queue, upTo(1).setWaitMillis(10_000)))).containsExactly("a0");
         calls.env.runFor(Duration.ofSeconds(2));
 
-        assertThat(bodies(calls.receive(queue, upTo(10)))).isEmpty();
+        // The wait lets the slow reads reach the end of the stream. Until then, a receive is throttled.
+        assertThat(bodies(calls.receive(queue, upTo(10).setWaitMillis(20_000)))).isEmpty();
     }
 
     @Test
