@@ -151,7 +151,7 @@ export function Delivery({ name }) {
   const settings = [
     ['Stream', <a href={streamPath(delivery.stream)}>{delivery.stream}</a>],
     [delivery.kind, delivery.to],
-    ['Format', FORMATS[delivery.format]],
+    ['Format', delivery.kind !== 'Iceberg table' && FORMATS[delivery.format]],
     ['Schema', delivery.schema && <a href={schemaPath(delivery.schema)}>{delivery.schema}</a>],
     ['Processing', delivery.steps.map((step) => STEPS[step] ?? step).join(', ')],
     ['Buffered for up to', duration(delivery.freshnessSeconds * 1000)],
