@@ -164,6 +164,9 @@ class ArchitectureTest {
             .that()
             .areDeclaredInClassesThat()
             .resideInAnyPackage(PURE)
+            .and()
+            // Other threads look producers up while the apply thread moves them between the heap and the rows.
+            .areNotDeclaredIn("io.millrace.node.shard.ProducerTable")
             .should()
             .haveModifier(JavaModifier.SYNCHRONIZED);
 
@@ -458,6 +461,9 @@ class ArchitectureTest {
             .doNotHaveFullyQualifiedName("io.millrace.server.grpc.TlsContexts") // gRPC takes Netty's TLS contexts.
             .and()
             .doNotHaveFullyQualifiedName("io.millrace.agent.mqtt.JdkTls") // So does the MQTT client.
+            .and()
+            // Only Netty sees whether the bytes of a gRPC call move.
+            .haveNameNotMatching("io\\.millrace\\.server\\.grpc\\.Http2Streams.*")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("com.linecorp.armeria..", "io.netty..");

@@ -1,10 +1,10 @@
 package io.millrace.node;
 
 import io.millrace.common.concurrent.FairQueue;
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.Pressures;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import java.util.concurrent.Executor;

@@ -2,11 +2,11 @@ package io.millrace.server;
 
 import io.grpc.ServerServiceDefinition;
 import io.millrace.access.ArnScope;
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.Timers;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.Pressures;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.Controller;

@@ -1,10 +1,10 @@
 package io.millrace.server;
 
+import io.millrace.common.concurrent.Pressures;
+import io.millrace.common.concurrent.StallWatch;
 import io.millrace.common.encryption.Keyring;
 import io.millrace.common.env.ClusterEnvironment;
 import io.millrace.common.env.Environment;
-import io.millrace.common.limits.Pressures;
-import io.millrace.common.limits.StallWatch;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.raft.FatalHandler;
 import io.prometheus.client.CollectorRegistry;

@@ -1,9 +1,9 @@
 package io.millrace.controller.calls;
 
 import io.millrace.common.auth.Callers;
+import io.millrace.common.concurrent.FairBudget;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.limits.FairBudget;
 import io.millrace.common.limits.Lane;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -1,10 +1,10 @@
 package io.millrace.controller.mirror;
 
+import io.millrace.common.concurrent.FairBudget;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
-import io.millrace.common.limits.FairBudget;
 import io.millrace.common.limits.Lane;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MirrorName;

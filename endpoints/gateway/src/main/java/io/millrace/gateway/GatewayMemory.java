@@ -1,7 +1,7 @@
 package io.millrace.gateway;
 
-import io.millrace.common.limits.Pressures;
-import io.millrace.common.limits.StallWatch;
+import io.millrace.common.concurrent.Pressures;
+import io.millrace.common.concurrent.StallWatch;
 import io.millrace.web.TransferMemory;
 
 /**

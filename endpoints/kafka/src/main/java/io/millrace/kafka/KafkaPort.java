@@ -1,8 +1,8 @@
 package io.millrace.kafka;
 
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.fetch.BufferPool;
-import io.millrace.common.limits.Pressures;
 import io.millrace.kafka.acl.AclHandlers;
 import io.millrace.kafka.admin.AdminHandlers;
 import io.millrace.kafka.api.Backend;

@@ -5,7 +5,7 @@ import com.linecorp.armeria.common.HttpObject;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import io.millrace.common.limits.StallWatch;
+import io.millrace.common.concurrent.StallWatch;
 import io.millrace.web.TransferMemory.Hold;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -1,7 +1,7 @@
 package io.millrace.web;
 
+import io.millrace.common.concurrent.StallWatch;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.StallWatch;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

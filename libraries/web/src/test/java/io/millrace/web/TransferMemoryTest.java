@@ -2,7 +2,7 @@ package io.millrace.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.common.limits.StallWatch;
+import io.millrace.common.concurrent.StallWatch;
 import io.millrace.testkit.Stalls;
 import io.millrace.web.TransferMemory.Hold;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.millrace.web;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.common.limits.StallWatch;
+import io.millrace.common.concurrent.StallWatch;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Stalls;
 import io.millrace.web.WebServer.Answer;

@@ -2,6 +2,7 @@ package io.millrace.node.cluster;
 
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.clock.codec.ClockMessages;
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.encryption.MissingKeys;
 import io.millrace.common.env.ClusterClock;
 import io.millrace.common.env.ClusterEnvironment;
@@ -13,7 +14,6 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
-import io.millrace.common.limits.Pressures;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogStatus;
 import io.millrace.common.metadata.Growth;

@@ -1,9 +1,9 @@
 package io.millrace.node.serving;
 
-import io.millrace.common.limits.FairBudget;
+import io.millrace.common.concurrent.FairBudget;
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.limits.Lane;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.Pressures;
 
 /** Limits the calls of one kind that wait on a node. Those of one stream, queue or group leave at least half of the room. Thread-safe. */
 public final class WaitingCalls {

@@ -1,12 +1,12 @@
 package io.millrace.node.tier;
 
 import io.millrace.common.concurrent.FairQueue;
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.Pressures;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.StoredBlock;

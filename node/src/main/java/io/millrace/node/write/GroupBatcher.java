@@ -1,12 +1,12 @@
 package io.millrace.node.write;
 
 import io.millrace.common.clock.ClusterTime;
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.Pressures;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.Committed;
 import io.millrace.common.metadata.ClusterInfo;

@@ -1,9 +1,9 @@
 package io.millrace.node.write;
 
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.env.Environment;
 import io.millrace.common.id.GroupId;
-import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;

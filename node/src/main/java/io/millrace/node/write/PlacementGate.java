@@ -1,13 +1,13 @@
 package io.millrace.node.write;
 
+import io.millrace.common.concurrent.FairBudget;
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.common.limits.FairBudget;
 import io.millrace.common.limits.Lane;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.node.cluster.ClusterView;

@@ -1,7 +1,7 @@
 package io.millrace.node.write;
 
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.id.GroupId;
-import io.millrace.common.limits.Pressures;
 import io.millrace.node.cluster.PlacementClaims;
 import io.millrace.node.cluster.TransactionCoordinator;
 import io.millrace.node.encryption.DataKeys;

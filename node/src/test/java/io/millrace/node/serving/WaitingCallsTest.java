@@ -2,8 +2,8 @@ package io.millrace.node.serving;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.Pressures;
 import io.millrace.node.fake.ManualEnvironment;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

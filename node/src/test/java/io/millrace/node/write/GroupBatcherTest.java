@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.millrace.common.clock.ClusterTime;
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.env.ClusterClock;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
@@ -12,7 +13,6 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;

@@ -8,7 +8,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
-import io.millrace.common.limits.StallWatch;
+import io.millrace.common.concurrent.StallWatch;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.web.TransferMemory;

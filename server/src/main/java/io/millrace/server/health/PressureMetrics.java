@@ -1,7 +1,7 @@
 package io.millrace.server.health;
 
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.Pressures;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CounterMetricFamily;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.millrace.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.auth.SealingKeys;
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.util.List;

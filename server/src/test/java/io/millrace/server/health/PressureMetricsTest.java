@@ -2,8 +2,8 @@ package io.millrace.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.Pressures;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.prometheus.client.CollectorRegistry;
 import org.junit.jupiter.api.Test;

@@ -1,12 +1,12 @@
 package io.millrace.testkit;
 
+import io.millrace.common.concurrent.Pressures;
+import io.millrace.common.concurrent.StallWatch;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.Pressures;
-import io.millrace.common.limits.StallWatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;

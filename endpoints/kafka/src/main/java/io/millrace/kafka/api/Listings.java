@@ -2,10 +2,10 @@ package io.millrace.kafka.api;
 
 import io.millrace.common.auth.Callers;
 import io.millrace.common.concurrent.FairQueue;
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.limits.Lane;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.Pressures;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.millrace.kafka.net;
 
 import io.millrace.common.auth.Callers;
-import io.millrace.common.limits.StallWatch;
+import io.millrace.common.concurrent.StallWatch;
 import io.millrace.kafka.api.ByteBudget;
 import io.millrace.kafka.protocol.BadRequestException;
 import io.millrace.kafka.protocol.Request;

@@ -1,7 +1,7 @@
 package io.millrace.kafka.net;
 
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.limits.Pressure;
-import io.millrace.common.limits.Pressures;
 import io.millrace.common.tls.SessionResumption;
 import io.millrace.kafka.KafkaSettings;
 import io.millrace.kafka.api.Backend;

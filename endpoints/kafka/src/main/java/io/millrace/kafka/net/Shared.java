@@ -1,9 +1,9 @@
 package io.millrace.kafka.net;
 
 import io.millrace.common.clock.ClockRule;
+import io.millrace.common.concurrent.Pressures;
+import io.millrace.common.concurrent.StallWatch;
 import io.millrace.common.error.SafeText;
-import io.millrace.common.limits.Pressures;
-import io.millrace.common.limits.StallWatch;
 import io.millrace.kafka.KafkaSettings;
 import io.millrace.kafka.api.Backend;
 import io.millrace.kafka.api.ByteBudget;

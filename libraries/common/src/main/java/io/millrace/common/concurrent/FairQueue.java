@@ -3,7 +3,6 @@ package io.millrace.common.concurrent;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.limits.FairBudget;
 import io.millrace.common.limits.Lane;
 import java.time.Duration;
 import java.util.ArrayDeque;

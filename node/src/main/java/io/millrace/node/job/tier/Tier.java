@@ -1,9 +1,9 @@
 package io.millrace.node.job.tier;
 
+import io.millrace.common.concurrent.Pressures;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.id.NodeId;
-import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.node.catalog.StreamCatalog;
 import io.millrace.node.cluster.ClusterView;

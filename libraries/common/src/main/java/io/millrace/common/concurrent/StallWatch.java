@@ -1,6 +1,7 @@
-package io.millrace.common.limits;
+package io.millrace.common.concurrent;
 
 import io.millrace.common.env.Environment;
+import io.millrace.common.limits.Pressure;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;

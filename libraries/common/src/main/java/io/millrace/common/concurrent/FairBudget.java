@@ -1,5 +1,6 @@
-package io.millrace.common.limits;
+package io.millrace.common.concurrent;
 
+import io.millrace.common.limits.Lane;
 import java.util.HashMap;
 import java.util.Map;
 
