@@ -129,6 +129,9 @@ class AlertCausesIT {
     /** It needs three real minutes of a full heap: {@code HeapWatchTest} has the cause and reads the metric. */
     private static final String HEAP_NEARLY_FULL = "MillraceHeapNearlyFull";
 
+    /** Its cause is made in FrozenClientsIT, which checks the status. The rule is checked in rules-test.yml. */
+    private static final String UNDER_PRESSURE = "MillraceUnderPressure";
+
     private final List<String> table = new ArrayList<>();
 
     /** Also without Docker: who adds an alert adds its cause, or says here why not. */
@@ -161,6 +164,7 @@ class AlertCausesIT {
         caused.addAll(LOST_COPIES);
         caused.add(SHARE_GROUP_DISCARDS);
         caused.add(HEAP_NEARLY_FULL);
+        caused.add(UNDER_PRESSURE);
         EnumSet.allOf(AlertCause.class).forEach(cause -> caused.addAll(cause.alerts()));
         assertThat(caused).containsExactlyInAnyOrderElementsOf(ScaledRules.alerts(ScaledRules.original()));
     }
