@@ -16,6 +16,7 @@ import io.millrace.node.fake.ServingNode;
 import io.millrace.proto.api.v1.GetRecordsRequest;
 import io.millrace.proto.api.v1.GetShardIteratorRequest;
 import io.millrace.proto.api.v1.PutRecordRequest;
+import io.millrace.proto.api.v1.PutRecordsRequest;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
@@ -63,8 +64,13 @@ class FullQueuesTest {
 
     @Test
     void aCommittedWriteIsAcknowledged() {
-        assertThat(node.calls().putRecord(PUT).getSequenceNumber())
-                .isEqualTo(SHARD.sequenceNumber(0).toString());
+        // The answers of an entry are passed to another thread only if they are many.
+        PutRecordsRequest.Builder many = PutRecordsRequest.newBuilder().setStreamName(Samples.STREAM);
+        for (int i = 0; i < 100; i++) {
+            many.addRecordsBuilder().setPartitionKey("key").setData(PUT.getData());
+        }
+        assertThat(node.calls().putRecords(many.build()).getResults(99).getSequenceNumber())
+                .isEqualTo(SHARD.sequenceNumber(99).toString());
         assertThat(node.calls().getRecords(poll(0)).getBlocksCount()).isOne();
         assertThat(overflows("responses")).isOne();
         assertThat(node.pressures.count(Pressure.TASK_QUEUES)).isPositive();

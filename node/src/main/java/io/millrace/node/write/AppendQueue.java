@@ -14,9 +14,12 @@ import java.util.function.Supplier;
 
 /**
  * The bounded queue of one group's batcher. Appends wait while the maximum number of log entries is in flight, and
- * small appends wait while any entry is. Concurrent small appends also wait until the linger time has elapsed since the
- * last entry began; a single caller never lingers. Bytes count against the budget until their entry has completed. Any
- * thread may add appends, and one thread takes them.
+ * less than half an entry waits while any is. Bytes count against the budget until their entry has completed. Any thread
+ * may add appends, and one thread takes them.
+ *
+ * <p>The callers that an entry has answered usually return at once, so the next small entry waits for that many calls besides those
+ * that are queued. A single caller therefore never waits. The wait ends when the linger time has passed since the last entry began.
+ * It lasts at least as long as that entry took, up to the linger time, because callers are slow when entries are.
  *
  * <p>One stream can fill the budget. A reserve beyond it is for the streams that have less waiting than is free there.
  *
@@ -32,12 +35,6 @@ import java.util.function.Supplier;
  */
 final class AppendQueue {
 
-    /**
-     * The minimum size of an entry that is submitted while another is in flight. However small an entry is, it costs
-     * three servers as much as 30 KiB of data, so small appends wait for the previous entry and share the next one.
-     */
-    static final int WORTH_ANOTHER_ENTRY = 64 << 10;
-
     /** The reserve is this part of the budget. */
     private static final int BUDGET_PER_RESERVE = 4;
 
@@ -52,8 +49,8 @@ final class AppendQueue {
     private long chargedBytes;
     private long waitingBytes;
     private int inFlight;
-    private int callsWaiting;
     private int callsInEntry;
+    private int expectedCalls;
     private long tookAt;
     private long lingerUntil;
     private boolean closed;
@@ -61,7 +58,7 @@ final class AppendQueue {
     /** The bytes of one call that still wait. */
     private record Offered(long stream, long bytes) {}
 
-    /** @param linger the minimum time between two entries of small appends; read whenever an entry completes */
+    /** @param linger the longest wait for further calls; read whenever an entry completes */
     AppendQueue(BatcherSettings settings, TimeSource time, Supplier<Duration> linger) {
         this.settings = settings;
         this.time = time;
@@ -89,7 +86,6 @@ final class AppendQueue {
                 next++;
             }
             if (next > 0) {
-                callsWaiting++;
                 offers.add(new Offered(stream, waitingBytes - before));
                 waitingByStream.put(stream, ofStream + waitingBytes - before);
             }
@@ -150,8 +146,11 @@ final class AppendQueue {
         try {
             inFlight--;
             chargedBytes -= bytes;
-            boolean alone = waiting.isEmpty() && callsInEntry < 2;
-            lingerUntil = tookAt + (alone ? 0 : linger.get().toNanos());
+            long now = time.monotonicNanos();
+            long longest = linger.get().toNanos();
+            long took = now - tookAt;
+            expectedCalls = callsInEntry + offers.size();
+            lingerUntil = now + Math.max(longest - took, Math.min(took, longest));
             if (!waiting.isEmpty()) {
                 work.signal();
             }
@@ -201,11 +200,12 @@ final class AppendQueue {
     OptionalLong delayNanos() {
         lock.lock();
         try {
-            if (waitingBytes >= WORTH_ANOTHER_ENTRY) {
+            if (waitingBytes >= settings.entryBytes() / 2) {
                 return inFlight < settings.entriesInFlight() ? OptionalLong.of(0) : OptionalLong.empty();
             }
             return inFlight == 0 && !waiting.isEmpty()
-                    ? OptionalLong.of(Math.max(0, lingerUntil - time.monotonicNanos()))
+                    ? OptionalLong.of(
+                            offers.size() >= expectedCalls ? 0 : Math.max(0, lingerUntil - time.monotonicNanos()))
                     : OptionalLong.empty();
         } finally {
             lock.unlock();
@@ -248,9 +248,9 @@ final class AppendQueue {
             entry.add(append);
         }
         waitingBytes -= bytes;
+        int calls = offers.size();
         taken(bytes);
-        callsInEntry = callsWaiting;
-        callsWaiting = waiting.isEmpty() ? 0 : 1;
+        callsInEntry = calls - offers.size();
         return entry;
     }
 }

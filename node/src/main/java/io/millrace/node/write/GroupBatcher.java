@@ -20,14 +20,21 @@ import java.util.concurrent.Executor;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Batches the appends to one group that this node leads into log entries. An idle batcher submits immediately. While
  * entries are in flight, it collects appends for the next one, and {@link AppendQueue} determines how long small
  * appends wait. The thread {@code millrace-batcher-N} builds and proposes entries. Results arrive on the log's apply
- * thread, which only frees the budget and passes them to the reply executor.
+ * thread, which frees the budget, and passes them to the reply executor unless they are few.
  */
 final class GroupBatcher implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupBatcher.class);
+
+    /** Waking another thread costs as much as this many answers. More would keep the next entry from being applied. */
+    private static final int MAX_INLINE_ANSWERS = 64;
 
     private final CommandLog<GroupResult> log;
     private final BatcherSettings settings;
@@ -46,7 +53,7 @@ final class GroupBatcher implements AutoCloseable {
     /**
      * Creates a batcher, whose work is done by {@link #run}.
      *
-     * @param linger the minimum time between two entries of small appends
+     * @param linger as in {@link AppendQueue}
      * @param notLeader supplies the error for lost leadership, which names the current leader
      * @param replies runs the appends' callbacks, with one task per entry; must not reject tasks
      */
@@ -156,7 +163,9 @@ final class GroupBatcher implements AutoCloseable {
         }
         var unused = applied.whenComplete((committed, failure) -> {
             queue.returned(entry.charged());
-            answer(entry, committed, failure);
+            boolean isQuick = committed != null && entry.appends() <= MAX_INLINE_ANSWERS;
+            Executor thread = isQuick ? Runnable::run : replies;
+            thread.execute(() -> answer(entry, committed, failure));
         });
     }
 
@@ -194,14 +203,16 @@ final class GroupBatcher implements AutoCloseable {
     }
 
     private void answer(EntryDraft entry, @Nullable Committed<GroupResult> committed, @Nullable Throwable failure) {
-        replies.execute(() -> {
+        try {
             if (committed != null) {
                 noteFullShards(committed.result());
                 entry.complete(committed.result(), metrics);
             } else {
                 entry.fail(AppendOutcome.Refused.of(translate(failure)));
             }
-        });
+        } catch (RuntimeException e) {
+            LOG.error("{}: the appends of a log entry could not be answered", log.group(), e);
+        }
     }
 
     /** A shard is overloaded only when it has no room for another transaction. */

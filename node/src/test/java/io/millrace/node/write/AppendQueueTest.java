@@ -34,21 +34,32 @@ class AppendQueueTest {
         returned(charged, Duration.ofMillis(4));
         assertThat(queue.delayNanos()).hasValue(millis(6));
         env.advance(Duration.ofMillis(5));
-        offer(100);
         assertThat(queue.delayNanos()).hasValue(millis(1));
         env.advance(Duration.ofMillis(1));
         assertThat(queue.delayNanos()).isEqualTo(AT_ONCE);
-        assertThat(queue.take()).hasSize(2);
+        assertThat(queue.take()).hasSize(1);
     }
 
     /** They will come together again, and then share an entry again. */
     @Test
-    void callsThatSharedAnEntryLinger() throws Exception {
+    void anEntryWaitsUntilTheCallersOfTheLastOneAreBack() throws Exception {
         offer(100);
         offer(100);
-        returned(take(), Duration.ofMillis(4));
+        long charged = take();
+        offer(100);
+        returned(charged, Duration.ofMillis(4));
         offer(100);
         assertThat(queue.delayNanos()).hasValue(millis(6));
+        offer(100);
+        assertThat(queue.delayNanos()).isEqualTo(AT_ONCE);
+    }
+
+    @Test
+    void theRestOfALargeCallWaitsForNobody() throws Exception {
+        assertThat(queue.offer(List.of(append(BatcherSettings.DEFAULTS.entryBytes()), append(100)), 0))
+                .isEqualTo(2);
+        returned(take(), Duration.ofMillis(4));
+        assertThat(queue.delayNanos()).isEqualTo(AT_ONCE);
     }
 
     @Test
@@ -61,9 +72,10 @@ class AppendQueueTest {
     }
 
     @Test
-    void nobodyLingersAfterALongerEntryOrWithoutALinger() throws Exception {
+    void theWaitAfterASlowEntryIsAtMostTheLinger() throws Exception {
         assertThat(lingerAfter(Duration.ofMillis(4))).isEqualTo(millis(6));
-        assertThat(lingerAfter(Duration.ofMillis(11))).isZero();
+        assertThat(lingerAfter(Duration.ofMillis(7))).isEqualTo(millis(7));
+        assertThat(lingerAfter(Duration.ofMillis(50))).isEqualTo(millis(10));
         linger = Duration.ZERO;
         assertThat(lingerAfter(Duration.ofMillis(4))).isZero();
     }
@@ -84,16 +96,19 @@ class AppendQueueTest {
     void enoughForAnEntryNeitherLingersNorWaitsForTheReturn() throws Exception {
         offer(100);
         long charged = take();
-        offer(AppendQueue.WORTH_ANOTHER_ENTRY);
+        offer(BatcherSettings.DEFAULTS.entryBytes() / 2);
         assertThat(queue.delayNanos()).isEqualTo(AT_ONCE);
         returned(charged, Duration.ofMillis(4));
         assertThat(queue.delayNanos()).isEqualTo(AT_ONCE);
     }
 
     private void offer(int bytes) {
+        assertThat(queue.offer(List.of(append(bytes)), 0)).isEqualTo(1);
+    }
+
+    private static PendingAppend append(int bytes) {
         PlainRecord record = new PlainRecord(new byte[] {'k'}, null, ByteBuffer.allocate(bytes));
-        assertThat(queue.offer(List.of(new PendingAppend.OfRecord(7, record, outcome -> {})), 0))
-                .isEqualTo(1);
+        return new PendingAppend.OfRecord(7, record, outcome -> {});
     }
 
     private long take() throws Exception {

@@ -88,7 +88,7 @@ class GroupBatcherTest {
         log.hold();
         for (int i = 0; i < 5; i++) {
             int expected = Math.min(i + 1, 3);
-            batcher.append(List.of(record(10, "k" + i, 100 * KIB)));
+            batcher.append(List.of(record(10, "k" + i, (i < 3 ? 130 : 70) * KIB)));
             Await.until("entry " + i, () -> log.heldCount() == expected);
         }
         log.releaseAll();
@@ -105,7 +105,7 @@ class GroupBatcherTest {
         batcher.append(records(10, "a", "b"));
         batcher.append(records(10, "c"));
         assertThat(log.proposed()).hasSize(1);
-        batcher.append(List.of(record(10, "big", 100 * KIB)));
+        batcher.append(List.of(record(10, "big", 130 * KIB)));
         Await.until("there is enough for another entry", () -> log.heldCount() == 2);
         log.releaseAll();
         Await.until("all have outcomes", () -> outcomes.size() == 5);

@@ -26,8 +26,8 @@ public record WriteConfig(
         DataSize budget,
 
         @Setting(
-                doc = "The minimum interval between two log entries for small concurrent puts. Puts that arrive"
-                        + " during the interval share the next entry. A longer interval produces fewer entries and"
+                doc = "The longest time that small concurrent puts wait for each other after a log entry,"
+                        + " to share the next one. A longer time produces fewer entries and"
                         + " uses less CPU. With `0s`, the next entry starts as soon as the previous one is stored.",
                 fallback = "5ms",
                 live = true)
