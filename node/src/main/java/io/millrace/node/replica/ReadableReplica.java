@@ -37,6 +37,7 @@ public final class ReadableReplica implements StoredShards {
     private final ReplicaIntegrity integrity;
     private final RocksRecords records;
     private volatile BlockCache.Region cache;
+    private volatile boolean keptNewBlocks;
 
     public ReadableReplica(GroupId group, GroupStore store, BlockCache blocks, DamageListener damage) {
         this.group = group;
@@ -82,9 +83,13 @@ public final class ReadableReplica implements StoredShards {
     }
 
     void publish(Changes changes) {
-        changes.blocks().stream()
+        List<NewBlock> kept = changes.blocks().stream()
                 .filter(block -> published.get(block.shardUid()).isKept(block.baseOffset()))
-                .forEach(this::keep);
+                .toList();
+        kept.forEach(this::keep);
+        if (!changes.blocks().isEmpty()) {
+            keptNewBlocks = !kept.isEmpty();
+        }
         for (SkippedRange range : changes.skipped()) {
             cache.remove(range.getShardUid(), range.getGeneration(), range.getFromOffset());
             integrity.corrupt().skipped(range.getShardUid(), range.getFromOffset(), range.getToOffset());
@@ -98,6 +103,11 @@ public final class ReadableReplica implements StoredShards {
                             replaced.range().from(),
                             replaced.range().to());
         }
+    }
+
+    /** Returns whether somebody waits for new records here, or has read the newest ones lately. */
+    boolean isTailRead() {
+        return keptNewBlocks || published.hasListeners();
     }
 
     /** Caches a block for readers at the end of the shard, which would otherwise read it from the store. */

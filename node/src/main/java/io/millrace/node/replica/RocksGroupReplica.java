@@ -1,6 +1,5 @@
 package io.millrace.node.replica;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -36,15 +35,15 @@ import io.millrace.node.store.index.ApplyLock;
 import io.millrace.node.store.index.ShareRows;
 import io.millrace.node.store.index.StoreBatch;
 import io.millrace.node.store.log.AppendLayout;
-import io.millrace.node.store.log.LogCommands;
 import io.millrace.node.store.reclaim.SpaceReclaimer;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.storage.v1.GroupCommand;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -56,7 +55,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One replica of a data group: the state machine behind its log, and the interface for readers. Its state is in one RocksDB database.
- * Each applied entry is one write batch with the changes and the entry's position, so after a crash the position identifies exactly
+ * Each write batch has all changes of some entries and the position of the last one, so after a crash the position identifies exactly
  * what is stored.
  *
  * <p>The log's apply thread changes the replica while holding {@link #applying}. Installing a checkpoint and repairing blocks also
@@ -180,36 +179,71 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
 
     @Override
     public GroupResult apply(LogPosition position, ByteBuffer command) {
-        return applying.call(() -> applyLocked(position, command));
+        return applyAll(List.of(new Entry(position, command))).getFirst();
     }
 
-    private GroupResult applyLocked(LogPosition position, ByteBuffer command) {
-        try (StoreBatch batch = store.batch(1024)) {
-            if (position.index() <= applied.index()) {
-                // This happens only after installing a checkpoint that was ahead of the log. It has the entry's effect,
-                // but not its
-                // result.
-                return new GroupResult.Refused(ErrorCode.OUTCOME_UNKNOWN, "applied by a checkpoint");
-            }
-            Changes changes = new Changes();
-            GroupCommand parsed = parse(command);
-            GroupResult result = parsed == null
-                    ? new GroupResult.Refused(ErrorCode.VALIDATION, "unreadable command")
-                    : state.apply(parsed, position.index(), changes);
-            batch.applies(position.index(), parsed);
-            changes.writeTo(batch, parsed == null ? null : placed(position, parsed, command));
-            state.queues().drainTo(batch.queueRows());
-            state.tier().drainTo(batch.queueRows());
-            batch.putApplied(RowCodec.applied(position));
-            changes.replaced()
-                    .forEach(replaced -> published.get(replaced.shardUid()).beforeReplacing(replaced.generation() + 1));
-            store.write(batch);
-            state.stored(changes, store, storage.producers());
-            applied = position;
-            readable.publish(changes);
-            reclaim(changes);
-            return result;
+    @Override
+    public List<GroupResult> applyAll(List<Entry> all) {
+        List<GroupResult> results = new ArrayList<>(all.size());
+        for (List<ParsedEntry> together : ParsedEntry.batches(all)) {
+            applying.run(() -> applyTogether(together, results));
         }
+        return results;
+    }
+
+    private void applyTogether(List<ParsedEntry> together, List<GroupResult> results) {
+        try (StoreBatch batch = store.batch(1024)) {
+            Changes changes = new Changes();
+            LogPosition last = applied;
+            for (ParsedEntry entry : together) {
+                if (entry.position().index() <= last.index()) {
+                    // A checkpoint that was ahead of the log has the entry's effect, but not its result.
+                    results.add(new GroupResult.Refused(ErrorCode.OUTCOME_UNKNOWN, "applied by a checkpoint"));
+                } else {
+                    results.add(execute(entry, changes, batch));
+                    last = entry.position();
+                }
+            }
+            if (last.index() > applied.index()) {
+                write(last, changes, batch);
+            }
+        }
+    }
+
+    private GroupResult execute(ParsedEntry entry, Changes changes, StoreBatch batch) {
+        GroupCommand command = entry.command();
+        long index = entry.position().index();
+        batch.applies(index, command);
+        if (command == null) {
+            return new GroupResult.Refused(ErrorCode.VALIDATION, "unreadable command");
+        }
+        GroupResult result = state.apply(command, index, changes);
+        // The blocks of an entry of a low level are stored whole.
+        if (entries != null && command.getFeatureLevel() >= FeatureLevels.BLOCKS_IN_THE_LOG) {
+            changes.placeBlocks(batch, index, AppendLayout.of(entry.bytes()));
+        } else {
+            changes.copyBlocks(batch);
+        }
+        return result;
+    }
+
+    private void write(LogPosition position, Changes changes, StoreBatch batch) {
+        changes.writeTo(batch);
+        state.queues().drainTo(batch.queueRows());
+        state.tier().drainTo(batch.queueRows());
+        batch.putApplied(RowCodec.applied(position));
+        changes.replaced()
+                .forEach(replaced -> published.get(replaced.shardUid()).beforeReplacing(replaced.generation() + 1));
+        store.write(batch);
+        state.stored(changes, store, storage.producers());
+        applied = position;
+        readable.publish(changes);
+        reclaim(changes);
+    }
+
+    @Override
+    public boolean mayLag() {
+        return !readable.isTailRead();
     }
 
     @Override
@@ -401,24 +435,6 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     }
 
     // ---- internals ----
-
-    /** Returns null if the bytes are not a valid command. */
-    private static @Nullable GroupCommand parse(ByteBuffer command) {
-        try {
-            return LogCommands.parse(command);
-        } catch (InvalidProtocolBufferException e) {
-            return null;
-        } catch (IOException e) {
-            throw new IllegalStateException("an in-memory read failed unexpectedly", e);
-        }
-    }
-
-    /** Returns the location of the entry's blocks, or null if they must be stored whole, as those of an entry of a low level are. */
-    private Changes.@Nullable PlacedEntry placed(LogPosition position, GroupCommand parsed, ByteBuffer command) {
-        return entries != null && parsed.getFeatureLevel() >= FeatureLevels.BLOCKS_IN_THE_LOG
-                ? new Changes.PlacedEntry(position.index(), AppendLayout.of(command))
-                : null;
-    }
 
     private void reclaim(Changes changes) {
         changes.replaced().forEach(replaced -> reclaimer.replaced(replaced.shardUid()));

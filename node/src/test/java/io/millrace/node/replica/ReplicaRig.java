@@ -11,6 +11,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
+import io.millrace.common.log.ReplicatedStateMachine.Entry;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.TopicInfo;
 import io.millrace.common.record.Block;
@@ -175,12 +176,26 @@ public final class ReplicaRig implements AutoCloseable {
 
     /** Leaves it to the caller to close the log's file. */
     GroupResult applyInOpenFile(LogPosition position, GroupCommand command) {
+        return applyFromLog(position, logged(position, command));
+    }
+
+    /** Applies the next entries with one call, and leaves the log's file open. */
+    List<GroupResult> applyInBulk(List<GroupCommand> commands) {
+        List<Entry> bulk = new ArrayList<>();
+        for (GroupCommand command : commands) {
+            LogPosition position = new LogPosition(1, ++index);
+            bulk.add(new Entry(position, logged(position, command)));
+        }
+        return replica.applyAll(bulk);
+    }
+
+    private ByteBuffer logged(LogPosition position, GroupCommand command) {
         ByteBuffer bytes = ByteBuffer.wrap(command.toBuilder()
                 .setFeatureLevel(command.getFeatureLevel() == 0 ? featureLevel : command.getFeatureLevel())
                 .build()
                 .toByteArray());
         log.add(position.index(), bytes);
-        return applyFromLog(position, bytes);
+        return bytes;
     }
 
     GroupResult applyFromLog(LogPosition position, ByteBuffer command) {

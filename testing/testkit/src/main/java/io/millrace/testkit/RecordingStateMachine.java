@@ -71,6 +71,11 @@ public final class RecordingStateMachine implements ReplicatedStateMachine<Strin
     }
 
     @Override
+    public boolean mayLag() {
+        return true;
+    }
+
+    @Override
     public synchronized void advance(LogPosition position) {
         move(position);
     }

@@ -1,6 +1,7 @@
 package io.millrace.common.log;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Deterministic state behind a replicated log. {@link #apply} and {@link #advance} are called by one thread, in log
@@ -43,6 +44,21 @@ public interface ReplicatedStateMachine<R> extends AutoCloseable {
      * @param command read-only; valid only during the call unless copied
      */
     R apply(LogPosition position, ByteBuffer command);
+
+    /** A command with its place in the log. */
+    record Entry(LogPosition position, ByteBuffer command) {}
+
+    /** Applies consecutive entries, with the results and the state that {@link #apply} would give for one after the other. */
+    default List<R> applyAll(List<Entry> entries) {
+        return entries.stream()
+                .map(entry -> apply(entry.position(), entry.command()))
+                .toList();
+    }
+
+    /** Returns whether a follower may let some entries collect, because nobody is reading the newest ones here. Any thread; never blocks. */
+    default boolean mayLag() {
+        return false;
+    }
 
     /** Notes an entry without a command (configuration, new term). In order with {@link #apply}. */
     void advance(LogPosition position);

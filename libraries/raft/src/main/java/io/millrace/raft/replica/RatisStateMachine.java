@@ -6,6 +6,7 @@ import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.Committed;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.ReplicatedStateMachine;
+import io.millrace.common.log.ReplicatedStateMachine.Entry;
 import io.millrace.common.log.ReplicatedStateMachine.OnDamage;
 import io.millrace.raft.FatalHandler;
 import io.millrace.raft.log.Commands;
@@ -13,18 +14,23 @@ import io.millrace.raft.log.Installation;
 import io.millrace.raft.log.KeptFiles;
 import io.millrace.raft.log.LogFailure;
 import io.millrace.raft.log.LogStart;
+import io.millrace.raft.ratis.BulkApplier;
 import io.millrace.raft.ratis.Removable;
 import io.millrace.raft.ratis.VoteFloor;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -33,6 +39,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.SnapshotControl;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -45,7 +52,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis' view of a {@link ReplicatedStateMachine}. Applies on Ratis' updater thread, one entry at a time.
+ * Ratis' view of a {@link ReplicatedStateMachine}. Applies on Ratis' updater thread, a {@link Bulk} at a time.
  *
  * <p>Two positions must not be mixed. {@link #applied} is what the state machine holds; entries up to it are skipped
  * when Ratis replays. {@link #snapshot} is what Ratis believes is safe without the log; it is a field, not a live value:
@@ -53,7 +60,7 @@ import org.slf4j.LoggerFactory;
  * counts it as an empty voter until the leader brings it up again.
  */
 public final class RatisStateMachine<R> extends BaseStateMachine
-        implements SnapshotControl.Installer, Removable, VoteFloor {
+        implements SnapshotControl.Installer, Removable, VoteFloor, BulkApplier {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
 
@@ -69,6 +76,12 @@ public final class RatisStateMachine<R> extends BaseStateMachine
 
     /** A checkpoint must not be taken from a new state beside the old log. */
     private final Object installing = new Object();
+
+    /** The results of the last bulk's entries that Ratis has not passed yet. Only the updater's thread uses them. */
+    private final Map<LogPosition, R> results = new HashMap<>();
+
+    /** The size of the commands that a leader has sent since the last bulk began. */
+    private final AtomicLong receivedBytes = new AtomicLong();
 
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile LogPosition applied = LogPosition.NONE;
@@ -236,22 +249,61 @@ public final class RatisStateMachine<R> extends BaseStateMachine
     }
 
     @Override
+    public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
+        receivedBytes.addAndGet(Bulk.commandBytes(entry));
+        return super.startTransaction(entry, role);
+    }
+
+    @Override
+    public boolean mayWaitForPoll() {
+        return receivedBytes.get() < Bulk.MAX_BYTES && state.mayLag();
+    }
+
+    @Override
+    public void applyAhead(LogEntryProto next, RaftLog log, long committedIndex) {
+        if (next.getIndex() <= applied.index()) {
+            return;
+        }
+        receivedBytes.set(0);
+        results.clear();
+        List<Entry> entries = new ArrayList<>();
+        for (LogEntryProto entry : Bulk.from(next, log, committedIndex)) {
+            LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
+            committed.accept(position, entry.getStateMachineLogEntry().getClientId());
+            entries.add(new Entry(position, Commands.of(entry)));
+        }
+        if (!entries.isEmpty()) {
+            apply(entries);
+        }
+    }
+
+    private void apply(List<Entry> entries) {
+        int bytes = entries.stream().mapToInt(it -> it.command().remaining()).sum();
+        LogPosition last = entries.getLast().position();
+        try {
+            List<R> outcomes = state.applyAll(entries);
+            for (int i = 0; i < entries.size(); i++) {
+                results.put(entries.get(i).position(), outcomes.get(i));
+            }
+        } catch (RuntimeException | Error e) {
+            long first = entries.getFirst().position().index();
+            throw broken("applying log index " + first + (first == last.index() ? "" : " to " + last.index()), e);
+        }
+        applied = last;
+        progress.applied(last, bytes);
+    }
+
+    /** {@link #applyAhead} has applied the entry if it has a command, so this only answers its proposer. */
+    @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
-        ByteBuffer command = Commands.of(entry);
-        if (position.index() > applied.index()) {
-            committed.accept(position, entry.getStateMachineLogEntry().getClientId());
-            int size = command.remaining();
-            R result = size == 0 ? advanced(position) : apply(position, command);
-            applied = position;
-            progress.applied(position, size);
-            RaftClientRequest request = transaction.getClientRequest();
-            if (result != null && request != null && request.getMessage() instanceof Proposal<?> proposal) {
-                answer(proposal, position, result);
-            }
+        R result = results.remove(position);
+        RaftClientRequest request = transaction.getClientRequest();
+        if (result != null && request != null && request.getMessage() instanceof Proposal<?> proposal) {
+            answer(proposal, position, result);
         }
-        updateLastAppliedTermIndex(position.term(), position.index());
+        passed(position, entry.getStateMachineLogEntry().getClientId());
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
@@ -261,21 +313,19 @@ public final class RatisStateMachine<R> extends BaseStateMachine
         ((Proposal<R>) proposal).committed(new Committed<>(position, result));
     }
 
-    private R apply(LogPosition position, ByteBuffer command) {
-        try {
-            return state.apply(position, command);
-        } catch (RuntimeException | Error e) {
-            throw broken("applying log index " + position.index(), e);
+    /** Tells Ratis that an entry is applied. One that is not applied yet has no command. */
+    private void passed(LogPosition position, ByteString proposer) {
+        if (position.index() > applied.index()) {
+            committed.accept(position, proposer);
+            try {
+                state.advance(position);
+            } catch (RuntimeException | Error e) {
+                throw broken("recording log index " + position.index(), e);
+            }
+            applied = position;
+            progress.applied(position, 0);
         }
-    }
-
-    private @Nullable R advanced(LogPosition position) {
-        try {
-            state.advance(position);
-            return null;
-        } catch (RuntimeException | Error e) {
-            throw broken("recording log index " + position.index(), e);
-        }
+        updateLastAppliedTermIndex(position.term(), position.index());
     }
 
     private IllegalStateException broken(String doing, Throwable cause) {
@@ -295,14 +345,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        LogPosition position = new LogPosition(term, index);
-        if (index > applied.index()) {
-            committed.accept(position, ByteString.EMPTY);
-            advanced(position);
-            applied = position;
-            progress.applied(position, 0);
-        }
-        updateLastAppliedTermIndex(term, index);
+        passed(new LogPosition(term, index), ByteString.EMPTY);
     }
 
     @Override

@@ -199,7 +199,7 @@ public final class OfflineReplica {
                 }
             }
             try (StoreBatch batch = store.batch(1024)) {
-                changes.writeTo(batch, null);
+                changes.writeTo(batch);
                 batch.transactions().deleteAllEnded();
                 store.write(batch);
             }
@@ -247,7 +247,7 @@ public final class OfflineReplica {
                 }
             }
             try (StoreBatch batch = store.batch(1024)) {
-                changes.writeTo(batch, null);
+                changes.writeTo(batch);
                 store.write(batch);
             }
             store.flush();
@@ -278,7 +278,7 @@ public final class OfflineReplica {
             state.moves().restore(restored, group, changes);
             state.removals().restore(changes);
             try (StoreBatch batch = store.batch(1024)) {
-                changes.writeTo(batch, null);
+                changes.writeTo(batch);
                 state.tier().drainTo(batch.queueRows());
                 store.write(batch);
             }

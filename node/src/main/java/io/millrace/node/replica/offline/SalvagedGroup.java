@@ -393,7 +393,7 @@ public final class SalvagedGroup implements AutoCloseable {
         Changes changes = new Changes();
         edit.accept(changes);
         try (StoreBatch batch = store.batch(1024)) {
-            changes.writeTo(batch, null);
+            changes.writeTo(batch);
             store.write(batch);
         }
     }

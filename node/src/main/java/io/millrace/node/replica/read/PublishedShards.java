@@ -81,6 +81,10 @@ public final class PublishedShards {
         });
     }
 
+    public boolean hasListeners() {
+        return !listeners.isEmpty();
+    }
+
     /** Tells all listeners that the replica is going away. */
     public void farewell() {
         listeners.values().forEach(list -> list.forEach(listener -> call(listener, null)));

@@ -18,9 +18,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
-import org.jspecify.annotations.Nullable;
 
-/** Gathers what one log entry changes, to be written in one batch and then published. Apply thread. */
+/** Gathers what a log entry or several appends change, to be written in one batch and then published. Apply thread. */
 public final class Changes {
 
     private static final int MAX_GAP_SPAN = 1 << 30;
@@ -37,6 +36,7 @@ public final class Changes {
     private final List<SkippedRange> skipped = new ArrayList<>();
     private final List<Replacement> replaced = new ArrayList<>();
     private final List<Consumer<StoreBatch>> rowEdits = new ArrayList<>();
+    private int writtenBlocks;
 
     void block(Shard shard, long baseOffset, NewBlock.Source source) {
         blocks.add(new NewBlock(shard.spec().uid(), baseOffset, source));
@@ -156,20 +156,31 @@ public final class Changes {
     }
 
     /**
-     * Puts new blocks, and the rows of everything that was touched as it is at the end, into the batch.
+     * Puts the places of the blocks that the latest entry has stored into the batch.
      *
-     * @param entry where the blocks lie in the log; null when they have to be stored whole
+     * @param layout where each block of its command lies
      */
-    public void writeTo(StoreBatch batch, @Nullable PlacedEntry entry) {
-        for (NewBlock block : blocks) {
-            if (entry == null) {
-                batch.putBlock(block.shardUid(), block.baseOffset(), block.bytes());
-            } else {
-                Place place =
-                        new Place(entry.index(), entry.offset(block.source().number()), block.header());
-                batch.putPlace(block.shardUid(), block.baseOffset(), place);
-            }
+    public void placeBlocks(StoreBatch batch, long index, List<AppendLayout.Span> layout) {
+        for (NewBlock block : takeUnwritten()) {
+            int offset = layout.get(block.source().number()).offset();
+            batch.putPlace(block.shardUid(), block.baseOffset(), new Place(index, offset, block.header()));
         }
+    }
+
+    /** Like {@link #placeBlocks}, for blocks that must be stored whole. */
+    public void copyBlocks(StoreBatch batch) {
+        takeUnwritten().forEach(block -> batch.putBlock(block.shardUid(), block.baseOffset(), block.bytes()));
+    }
+
+    private List<NewBlock> takeUnwritten() {
+        List<NewBlock> unwritten = blocks.subList(writtenBlocks, blocks.size());
+        writtenBlocks = blocks.size();
+        return unwritten;
+    }
+
+    /** Puts the remaining blocks into the batch, and the rows of everything that was touched as it is at the end. */
+    public void writeTo(StoreBatch batch) {
+        copyBlocks(batch);
         for (SkippedRange range : skipped) {
             int count = (int) (range.getToOffset() - range.getFromOffset());
             batch.deleteBlocks(range.getShardUid(), range.getFromOffset(), range.getToOffset());
@@ -230,16 +241,4 @@ public final class Changes {
     }
 
     private record Producer(Shard shard, ProducerId producer) {}
-
-    /**
-     * The entry that is applied, when it can be read back from the log.
-     *
-     * @param blocks those of the command, in order
-     */
-    public record PlacedEntry(long index, List<AppendLayout.Span> blocks) {
-
-        int offset(int number) {
-            return blocks.get(number).offset();
-        }
-    }
 }

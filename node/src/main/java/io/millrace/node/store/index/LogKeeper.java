@@ -58,13 +58,13 @@ public final class LogKeeper {
     }
 
     public void afterWrite(StoreBatch batch) {
-        if (batch.entryIndex() >= 0) {
+        batch.entries().forEach((index, counts) -> {
             if (!isCounting) {
                 isCounting = true;
-                placedBytes.beginAfter(batch.entryIndex() - 1);
+                placedBytes.beginAfter(index - 1);
             }
-            placedBytes.add(batch.entryIndex(), batch.counts());
-        }
+            placedBytes.add(index, counts);
+        });
     }
 
     /**

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * What one log entry changes, written all at once by {@code GroupStore.write}. One thread. It belongs to the open database:
+ * What some log entries change, written all at once by {@code GroupStore.write}. One thread. It belongs to the open database:
  * make it, write it and close it between two installs.
  */
 public final class StoreBatch implements AutoCloseable {
@@ -31,8 +32,7 @@ public final class StoreBatch implements AutoCloseable {
     private final RocksDatabase database;
     private final Path directory;
     private final WriteBatch batch;
-    private final BlockCounts counts = new BlockCounts();
-    private long entryIndex = -1;
+    private final Map<Long, BlockCounts> entries = new LinkedHashMap<>();
     private long placedIndex = -1;
 
     /** By shard, the offsets at which this batch deletes or overwrites blocks, which runs must no longer cover. */
@@ -71,23 +71,20 @@ public final class StoreBatch implements AutoCloseable {
         placedIndex = place.index();
     }
 
-    /** Says which log entry the batch applies, with its command unless that is unreadable. */
+    /** Adds a log entry that the batch applies, with its command unless that is unreadable. */
     public void applies(long index, @Nullable GroupCommand command) {
-        entryIndex = index;
+        BlockCounts counts = new BlockCounts();
         if (command == null) {
             counts.addUnreadable();
         } else {
             counts.add(command);
         }
+        entries.put(index, counts);
     }
 
-    /** Returns the index of the entry that the batch applies, or -1. */
-    long entryIndex() {
-        return entryIndex;
-    }
-
-    BlockCounts counts() {
-        return counts;
+    /** Returns the blocks of the entries that the batch applies, by index and in order. */
+    Map<Long, BlockCounts> entries() {
+        return entries;
     }
 
     /** Log index of the last place, -1 without one. */
