@@ -7,11 +7,13 @@ import io.millrace.common.log.Checkpoint;
 import io.millrace.common.metadata.TopicInfo;
 import io.millrace.node.replica.offline.SalvagedGroup;
 import io.millrace.node.replica.repair.ReplicaIntegrity;
+import io.millrace.proto.storage.v1.BlockAppend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +77,30 @@ class FinalLogFilesTest {
             replica.settle();
 
             assertThat(replica.files("entries")).isEmpty();
+        }
+    }
+
+    /** The blocks are a third of the size that is always final. Four packs of them may wait for the end of the load. */
+    @Test
+    void aLastingLoadIsPackedOnlyAsFarAsItCouldWait() {
+        try (PackingReplica replica = replica("a")) {
+            // The next round is due, and begins during the load.
+            replica.environment.runFor(PackingReplica.DELAY.dividedBy(2));
+            BlockAppend[] blocks = new BlockAppend[100];
+            Arrays.fill(blocks, Commands.block(FIRST, Commands.random(0, 1, 2_000)));
+            for (int file = 0; file < 30; file++) {
+                replica.rig.apply(Commands.append(file, blocks));
+                replica.log.roll(replica.rig.replica);
+            }
+            replica.finishRound();
+
+            assertThat(replica.files("packs")).isEmpty();
+            assertThat(replica.metric("adopted_files_total")).isEqualTo(10);
+
+            replica.settle();
+
+            assertThat(replica.files("entries")).hasSize(10);
+            assertThat(replica.rig.payloads(FIRST, 0)).hasSize(3_000);
         }
     }
 

@@ -294,7 +294,8 @@ public final class EntryFile {
         private ByteBuffer bytes(long at) throws IOException {
             long behind = at - windowAt;
             if (behind < 0 || behind + Math.min(EntryHead.MAX_BYTES, size - at) > window.limit()) {
-                window.clear();
+                // Between large entries, only the heads are read.
+                window.clear().limit(count > 0 && lengths[count - 1] > WINDOW / 4 ? EntryHead.MAX_BYTES : WINDOW);
                 readable &= reader.fill(path, channel, window, at);
                 window.flip();
                 windowAt = at;

@@ -34,6 +34,7 @@ final class LogBacklog implements Survey {
     private final Set<Long> tried = new HashSet<>();
 
     private long scannedBytes;
+    private long unpackedBytes;
     private long examinedNanos;
     private long waitingSinceNanos;
     private long oldestWaiting = -1;
@@ -64,6 +65,7 @@ final class LogBacklog implements Survey {
     public Optional<JobInput> next() throws RocksDBException {
         LogBatch<Candidate> batch = new LogBatch<>(context.rules().packBytes());
         scannedBytes = 0;
+        unpackedBytes = context.db().entries().unsettledBytes();
         for (EntryFiles.Kept file : context.db().entries().unsettled()) {
             if (scannedBytes >= DeadLogFiles.MAX_SCANNED_BYTES) {
                 return Optional.empty();
@@ -85,11 +87,11 @@ final class LogBacklog implements Survey {
     }
 
     private boolean yields() {
-        return context.rules()
-                .yields(
-                        context.writes().isBusy(context.time().monotonicNanos()),
-                        context.db().entries().unsettledBytes(),
-                        context.pressure());
+        return context.rules().yields(writersAreBusy(), unpackedBytes, context.pressure());
+    }
+
+    private boolean writersAreBusy() {
+        return context.writes().isBusy(context.time().monotonicNanos());
     }
 
     private Optional<Candidate> examine(EntryFiles.Kept file) throws RocksDBException {
@@ -130,6 +132,7 @@ final class LogBacklog implements Survey {
 
     private void settle(EntryFiles.Kept file) {
         context.db().entries().settle(file);
+        unpackedBytes -= file.bytes();
         settled.accept(file);
     }
 
@@ -140,7 +143,8 @@ final class LogBacklog implements Survey {
                         contents.blocks(),
                         contents.parts().stream()
                                 .filter(part -> part.lives(context.shards()::firstInLog))
-                                .mapToLong(part -> context.shards().streamUid(part.shardUid())));
+                                .mapToLong(part -> context.shards().streamUid(part.shardUid())),
+                        writersAreBusy() && !yields());
     }
 
     private LogBatch.Offer offer(EntryFiles.Kept file, FileContents contents) {

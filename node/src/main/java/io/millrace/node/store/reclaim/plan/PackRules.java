@@ -46,14 +46,16 @@ public record PackRules(long packBytes, Duration delay, BooleanSupplier allowed,
 
     /**
      * Returns whether packing a log file would gain nothing, because its blocks are read about as fast as runs and expire together. A
-     * producer that is tuned for batches of 128 KiB reaches that size.
+     * producer that is tuned for batches of 128 KiB reaches that size. If a rewrite would take the disk from busy writers, the full
+     * batches of a default producer are large enough.
      *
      * @param blocks the number of its blocks, or a negative one if that is not known
      * @param streamUids the streams that have live records in it
+     * @param slowsWriters whether writers are busy, and the rewrite no longer {@link #yields} to them
      */
-    public boolean isFinal(long liveBytes, int blocks, LongStream streamUids) {
+    public boolean isFinal(long liveBytes, int blocks, LongStream streamUids, boolean slowsWriters) {
         return blocks > 0
-                && liveBytes / blocks >= runBytes() * 3 / 32
+                && liveBytes / blocks >= runBytes() * 3 / (slowsWriters ? 256 : 32)
                 && streamUids.distinct().mapToObj(lifetimes).distinct().count() == 1;
     }
 

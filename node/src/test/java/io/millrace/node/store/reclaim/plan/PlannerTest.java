@@ -102,10 +102,19 @@ class PlannerTest {
         PackRules rules =
                 new PackRules(256 << 20, Duration.ofHours(1), () -> true, stream -> Duration.ofDays(stream / 10));
 
-        assertThat(rules.isFinal(960 << 10, 10, LongStream.of(10, 11))).isTrue();
-        assertThat(rules.isFinal(959 << 10, 10, LongStream.of(10, 11))).isFalse();
-        assertThat(rules.isFinal(960 << 10, 10, LongStream.of(10, 20))).isFalse();
-        assertThat(rules.isFinal(960 << 10, -1, LongStream.of(10))).isFalse();
+        assertThat(rules.isFinal(960 << 10, 10, LongStream.of(10, 11), false)).isTrue();
+        assertThat(rules.isFinal(959 << 10, 10, LongStream.of(10, 11), false)).isFalse();
+        assertThat(rules.isFinal(960 << 10, 10, LongStream.of(10, 20), false)).isFalse();
+        assertThat(rules.isFinal(960 << 10, -1, LongStream.of(10), false)).isFalse();
+    }
+
+    @Test
+    void smallerBlocksAreFinalIfPackingThemWouldSlowWriters() {
+        PackRules rules = new PackRules(256 << 20, Duration.ofHours(1), () -> true, stream -> Duration.ofDays(stream));
+
+        assertThat(rules.isFinal(120 << 10, 10, LongStream.of(1), true)).isTrue();
+        assertThat(rules.isFinal(119 << 10, 10, LongStream.of(1), true)).isFalse();
+        assertThat(rules.isFinal(120 << 10, 10, LongStream.of(1, 2), true)).isFalse();
     }
 
     private static LogBatch.Offer offer(LogBatch.Work work, boolean shared) {
