@@ -97,7 +97,10 @@ final class AppendCall implements StreamObserver<AppendBatchesRequest> {
             unanswered.add(request);
         }
         var unused = find(batches)
-                .thenAccept(found -> check(request, message, found))
+                .thenCompose(found -> CompletableFuture.runAsync(
+                        () -> check(request, message, found),
+                        // A small request arrives on its connection's thread, which serves other clients too.
+                        AppendRequest.mayWaitForProducers(message, found) ? retries : Runnable::run))
                 .exceptionally(this::failed);
     }
 

@@ -109,6 +109,26 @@ final class AppendRequest {
         return batch.hasStreamUid() ? partition.ofStream(batch.getStreamUid()) : partition;
     }
 
+    /** Returns whether the checks may read a producer from disk. */
+    static boolean mayWaitForProducers(AppendBatchesRequest message, List<Lookup> lookups) {
+        for (int i = 0; i < lookups.size(); i++) {
+            Attempt batch = attempt(message.getBatches(i)).orElse(null);
+            LedPartition partition = lookups.get(i).found().orElse(null);
+            if (batch != null && partition != null && mayWaitForProducer(partition, batch)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean mayWaitForProducer(LedPartition partition, Attempt batch) {
+        ProducerId producer = KafkaSequences.producer(batch.sender().producerId());
+        return partition
+                .openShard()
+                .filter(shard -> partition.replica().transactions().mayWaitForProducer(shard.uid(), producer))
+                .isPresent();
+    }
+
     /** Returns whether {@link #check} needs the outcomes of the call's earlier requests, which may introduce a producer. */
     boolean awaitsEarlierRequests(AppendBatchesRequest message, List<Lookup> lookups) {
         return IntStream.range(0, results.length)

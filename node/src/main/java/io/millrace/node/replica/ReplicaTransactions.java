@@ -17,8 +17,11 @@ public interface ReplicaTransactions {
     /** Returns the transactions that are open in a shard, oldest first; none for an unknown shard. It never waits. */
     List<OpenTransaction> openIn(long shardUid);
 
-    /** Returns what a shard remembers of a Kafka producer. It never waits. */
+    /** Returns what a shard remembers of a Kafka producer. */
     Optional<ProducerMemory> kafkaProducer(long shardUid, ProducerId producer);
+
+    /** Returns whether {@link #kafkaProducer} may have to read from disk. It never waits. */
+    boolean mayWaitForProducer(long shardUid, ProducerId producer);
 
     /** Returns the offset below which a shard disregards the batches of Kafka producers, or empty for an unknown shard. It never waits. */
     Optional<Long> kafkaProducersFrom(long shardUid);

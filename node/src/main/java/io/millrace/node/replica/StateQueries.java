@@ -86,6 +86,14 @@ final class StateQueries implements ReplicaQueues, ReplicaTransactions {
     }
 
     @Override
+    public boolean mayWaitForProducer(long shardUid, ProducerId producer) {
+        return published
+                .find(shardUid)
+                .filter(shard -> !shard.hasProducerOnHeap(producer))
+                .isPresent();
+    }
+
+    @Override
     public Optional<Long> kafkaProducersFrom(long shardUid) {
         return published.find(shardUid).map(PublishedShard::kafkaProducersFrom);
     }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -32,9 +32,9 @@ final class ProducerTable {
             .thenComparing(Age::low, Long::compareUnsigned);
 
     /** These take precedence over the rows. An empty value is a producer that was forgotten. */
-    private final NavigableMap<ProducerId, Optional<ProducerMemory>> unstored = new TreeMap<>();
+    private final NavigableMap<ProducerId, Optional<ProducerMemory>> unstored = new ConcurrentSkipListMap<>();
 
-    private @Nullable ProducerRows rows;
+    private volatile @Nullable ProducerRows rows;
     private boolean hasOwnRows;
     private boolean discarded;
     private int size;
@@ -55,7 +55,20 @@ final class ProducerTable {
         return size;
     }
 
-    synchronized @Nullable ProducerMemory get(ProducerId producer) {
+    /** Waits neither for the disk nor for another thread if the producer is {@linkplain #onHeap on the heap}. */
+    @Nullable
+    ProducerMemory get(ProducerId producer) {
+        return onHeap(producer).orElseGet(() -> read(producer));
+    }
+
+    /** A change reaches the cache before it leaves {@link #unstored}, so this needs no lock. */
+    Optional<ProducerMemory> onHeap(ProducerId producer) {
+        Optional<ProducerMemory> change = unstored.get(producer);
+        ProducerRows stored = rows;
+        return change != null ? change : stored == null ? Optional.empty() : stored.cached(producer);
+    }
+
+    private synchronized @Nullable ProducerMemory read(ProducerId producer) {
         Optional<ProducerMemory> change = unstored.get(producer);
         if (change != null) {
             return change.orElse(null);

@@ -193,6 +193,12 @@ public final class Shard {
         return kafkaProducersFrom;
     }
 
+    /** Returns whether a producer is known and can be looked up without a wait. Any thread may call this method. */
+    public boolean hasProducerOnHeap(ProducerId producer) {
+        Producers known = producers;
+        return known != null && known.table().onHeap(producer).isPresent();
+    }
+
     /** Returns the batches of a Kafka producer that count, if there are any. Any thread may call this method. */
     public Optional<ProducerMemory> kafkaProducer(ProducerId producer) {
         OptionalLong from = kafkaProducersFrom;

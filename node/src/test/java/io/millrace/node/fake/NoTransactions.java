@@ -23,6 +23,11 @@ public final class NoTransactions implements ReplicaTransactions {
     }
 
     @Override
+    public boolean mayWaitForProducer(long shardUid, ProducerId producer) {
+        return false;
+    }
+
+    @Override
     public Optional<ProducerMemory> kafkaProducer(long shardUid, ProducerId producer) {
         return Optional.empty();
     }

@@ -171,6 +171,26 @@ class ProducerCacheTest {
                 .isLessThanOrEqualTo(50);
     }
 
+    @Test
+    void onlyAProducerThatIsNotCachedMayMakeALookupWait() {
+        append(newProducers(1, 1));
+        ProducerId producer = replicas.get(0)
+                .replica
+                .transactions()
+                .producers(1)
+                .keySet()
+                .iterator()
+                .next();
+
+        assertThat(replicas.get(0).replica.transactions().mayWaitForProducer(1, producer))
+                .isTrue();
+        assertThat(replicas.get(2).replica.transactions().mayWaitForProducer(1, producer))
+                .isFalse();
+        restart();
+        assertThat(replicas.get(2).replica.transactions().mayWaitForProducer(1, producer))
+                .isTrue();
+    }
+
     /** Applies entries with new producers, repeated and misplaced blocks of earlier ones, and a steady producer that repeats each batch. */
     private void crowd(long uid, int entries) {
         for (int entry = 0; entry < entries; entry++) {

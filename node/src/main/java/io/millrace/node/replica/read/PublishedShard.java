@@ -114,6 +114,10 @@ public final class PublishedShard {
         return shard.kafkaProducer(producer);
     }
 
+    public boolean hasProducerOnHeap(ProducerId producer) {
+        return shard.hasProducerOnHeap(producer);
+    }
+
     public long kafkaProducersFrom() {
         return shard.kafkaProducersFrom().orElse(0);
     }

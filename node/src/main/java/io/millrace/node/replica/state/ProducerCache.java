@@ -9,6 +9,7 @@ import io.millrace.node.shard.ProducerRows;
 import io.millrace.node.store.index.Keys;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,11 @@ public final class ProducerCache {
                 return Optional.ofNullable(recent.getIfPresent(new Key(this, producer)))
                         .orElseGet(() -> read(producer))
                         .orElse(null);
+            }
+
+            @Override
+            public Optional<ProducerMemory> cached(ProducerId producer) {
+                return Objects.requireNonNullElse(recent.getIfPresent(new Key(this, producer)), Optional.empty());
             }
 
             private Optional<ProducerMemory> read(ProducerId producer) {
