@@ -38,12 +38,7 @@ final class ConsoleRole implements AutoCloseable {
             Executor executor)
             throws IOException {
         Guard visitors = guard.forConsole();
-        endpoint = new InProcessEndpoint(
-                config.node().id() + "@" + config.advertisedEndpoint() + "/console",
-                services,
-                guard.ofConsole(),
-                executor,
-                context.newStallWatch());
+        endpoint = new InProcessEndpoint(services, guard.ofConsole(), executor, context.newStallWatch());
         InetSocketAddress address =
                 new InetSocketAddress(config.listen().host(), config.console().port());
         try {

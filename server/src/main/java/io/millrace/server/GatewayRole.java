@@ -65,12 +65,7 @@ final class GatewayRole implements AutoCloseable {
             Executor executor)
             throws IOException {
         GatewayMemory memory = GatewayMemory.of(GatewaySettings.Limits.DEFAULT, context.newStallWatch());
-        endpoint = new InProcessEndpoint(
-                config.node().id() + "@" + config.advertisedEndpoint(),
-                services,
-                guard.ofGateway(),
-                executor,
-                memory.responses());
+        endpoint = new InProcessEndpoint(services, guard.ofGateway(), executor, memory.responses());
         KinesisOperations operations = KinesisOperations.over(
                 endpoint.channel(),
                 context.environment(),

@@ -39,12 +39,7 @@ final class KafkaRole implements AutoCloseable {
             KafkaNode node,
             Executor executor)
             throws IOException {
-        endpoint = new InProcessEndpoint(
-                "kafka-" + config.node().id() + "@" + config.advertisedEndpoint(),
-                services,
-                guard.ofConsole(),
-                executor,
-                context.newStallWatch());
+        endpoint = new InProcessEndpoint(services, guard.ofConsole(), executor, context.newStallWatch());
         Backend backend = new Backend(
                 config.node().id(),
                 endpoint.channel(),

@@ -36,12 +36,7 @@ final class RegistryRole implements AutoCloseable {
             Supplier<MetadataImage> image,
             Executor executor)
             throws IOException {
-        endpoint = new InProcessEndpoint(
-                config.node().id() + "@" + config.advertisedEndpoint() + "/registry",
-                services,
-                guard.ofConsole(),
-                executor,
-                context.newStallWatch());
+        endpoint = new InProcessEndpoint(services, guard.ofConsole(), executor, context.newStallWatch());
         InetSocketAddress address =
                 new InetSocketAddress(config.listen().host(), config.registry().port());
         try {

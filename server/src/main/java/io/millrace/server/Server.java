@@ -9,6 +9,7 @@ import io.millrace.common.env.Timers;
 import io.millrace.common.error.SafeText;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.grpc.SlowServer;
+import io.millrace.common.limits.Pressure;
 import io.millrace.common.metadata.NodeInfo;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.node.cluster.ControllerCalls;
@@ -158,7 +159,7 @@ public final class Server implements AutoCloseable {
         DataDirectory directory =
                 DataDirectory.open(config.data().dir(), config.node().id());
         closing.push(directory::close);
-        ExecutorService executor = GrpcExecutor.create();
+        ExecutorService executor = GrpcExecutor.create(() -> context.pressures().note(Pressure.CALL_THREADS));
         closing.push(executor::shutdownNow);
         ServerCertificates certificates =
                 new ServerCertificates(config, context.environment().machine(), executor);

@@ -374,11 +374,7 @@ class HttpWriteFaultsTest {
             }
         };
         InProcessEndpoint endpoint = new InProcessEndpoint(
-                "writes-" + port,
-                List.of(shards.bindService(), emptyRegistry()),
-                List.of(),
-                Runnable::run,
-                new Stalls().watch());
+                List.of(shards.bindService(), emptyRegistry()), List.of(), Runnable::run, new Stalls().watch());
         opened.add(endpoint);
         RegistryPort registry = new RegistryPort(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),

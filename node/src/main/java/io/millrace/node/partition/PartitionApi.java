@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/** Implements PartitionService, the data path of the Kafka port. Calls arrive on the gRPC server's executor. */
+/** Implements PartitionService, the data path of the Kafka port. Calls arrive on the gRPC server's executor, and small appends on the Kafka port's threads. */
 public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImplBase {
     private final ServingContext context;
     private final BatchWriter writer;

@@ -3,14 +3,19 @@ package io.millrace.server.grpc;
 import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.millrace.common.batch.RecordBatch;
 import io.millrace.common.record.BlockHeader;
+import io.millrace.proto.api.v1.AppendBatchesRequest;
 import io.millrace.proto.api.v1.AppendBlocksRequest;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
+import io.millrace.proto.api.v1.PartitionBatch;
+import io.millrace.proto.api.v1.PartitionServiceGrpc;
 import io.millrace.proto.api.v1.QueueServiceGrpc;
 import io.millrace.proto.api.v1.SendMessagesRequest;
 import io.millrace.proto.api.v1.ShardBlock;
@@ -47,6 +52,10 @@ final class InlinePuts implements ServerCallExecutorSupplier, ServerInterceptor 
             TransactionServiceGrpc.getEndTransactionMethod().getFullMethodName(),
             ControllerServiceGrpc.getJoinTransactionMethod().getFullMethodName());
 
+    /** This call carries all writes of a Kafka connection. Only a {@link LocalCall} can choose a thread for each of them. */
+    private static final String BATCHES =
+            PartitionServiceGrpc.getAppendBatchesMethod().getFullMethodName();
+
     private final Executor pool;
 
     private InlinePuts(Executor pool) {
@@ -72,12 +81,22 @@ final class InlinePuts implements ServerCallExecutorSupplier, ServerInterceptor 
     }
 
     private static boolean beginsInline(ServerCall<?, ?> call) {
-        String method = call.getMethodDescriptor().getFullMethodName();
+        return beginsInline(call.getMethodDescriptor().getFullMethodName());
+    }
+
+    private static boolean beginsInline(String method) {
         return PUTS.contains(method) || COMMITS.contains(method);
     }
 
-    private static boolean isSmall(Object request) {
+    /** Returns whether the handler of a {@link LocalCall} may run on its caller's thread, for the requests that are small. */
+    static boolean beginsInlineLocally(MethodDescriptor<?, ?> method) {
+        return beginsInline(method.getFullMethodName()) || BATCHES.equals(method.getFullMethodName());
+    }
+
+    static boolean isSmall(Object request) {
         return ((MessageLite) request).getSerializedSize() <= MAX_INLINE_BYTES
+                && !(request instanceof AppendBatchesRequest batches
+                        && batches.getBatchesList().stream().anyMatch(InlinePuts::mayExpand))
                 && !(request instanceof SendMessagesRequest send && mayReadState(send))
                 && !(request instanceof AppendBlocksRequest blocks
                         && blocks.getBlocksList().stream().anyMatch(InlinePuts::mayExpand));
@@ -91,6 +110,10 @@ final class InlinePuts implements ServerCallExecutorSupplier, ServerInterceptor 
 
     private static boolean mayExpand(ShardBlock block) {
         return !BlockHeader.isUncompressed(block.getBlock().asReadOnlyByteBuffer());
+    }
+
+    private static boolean mayExpand(PartitionBatch batch) {
+        return !RecordBatch.isUncompressed(batch.getData().asReadOnlyByteBuffer());
     }
 
     /** Moves to the pool when the request turns out to be large, and keeps the events of the call in order there. */

@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
 import io.grpc.Context;
+import io.grpc.ManagedChannel;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -33,12 +38,23 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/** Runs with a {@link LocalCall}, and with a transport as on the gRPC port. */
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 class InlinePutsTest {
     private final ExecutorService pool = GrpcExecutor.create();
     private final AtomicReference<String> thread = new AtomicReference<>();
     private final AtomicBoolean hadDeadline = new AtomicBoolean();
-    private InProcessEndpoint endpoint;
+
+    @Parameter
+    boolean isLocal;
+
+    private Channel channel;
+    private Runnable stop;
 
     @BeforeEach
     void open() throws IOException {
@@ -67,17 +83,27 @@ class InlinePutsTest {
                 respond(observer, SendMessagesResponse.getDefaultInstance());
             }
         };
-        endpoint = new InProcessEndpoint(
-                "inline-puts",
-                List.of(service.bindService(), queues.bindService()),
-                List.of(),
-                pool,
-                new Stalls().watch());
+        List<ServerServiceDefinition> services = List.of(service.bindService(), queues.bindService());
+        if (isLocal) {
+            InProcessEndpoint endpoint = new InProcessEndpoint(services, List.of(), pool, new Stalls().watch());
+            channel = endpoint.channel();
+            stop = endpoint::close;
+        } else {
+            InProcessServerBuilder builder = InProcessServerBuilder.forName("inline-puts")
+                    .addServices(services)
+                    .intercept(new ErrorTranslation());
+            InlinePuts.install(builder, pool);
+            stop = builder.build().start()::shutdownNow;
+            channel = InProcessChannelBuilder.forName("inline-puts").build();
+        }
     }
 
     @AfterEach
     void close() {
-        endpoint.close();
+        if (channel instanceof ManagedChannel managed) {
+            managed.shutdownNow();
+        }
+        stop.run();
         pool.shutdownNow();
     }
 
@@ -95,7 +121,7 @@ class InlinePutsTest {
 
     @Test
     void onlyMessagesWithoutAGroupAreSentOnTheReceivingThread() {
-        var queues = QueueServiceGrpc.newBlockingStub(endpoint.channel()).withDeadlineAfter(1, TimeUnit.MINUTES);
+        var queues = QueueServiceGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.MINUTES);
         for (String group : List.of("", "orders")) {
             SendMessagesRequest.Builder request = SendMessagesRequest.newBuilder();
             request.addMessagesBuilder().setGroupId(group);
@@ -126,7 +152,7 @@ class InlinePutsTest {
     }
 
     private StreamServiceGrpc.StreamServiceBlockingStub stub() {
-        return StreamServiceGrpc.newBlockingStub(endpoint.channel()).withDeadlineAfter(1, TimeUnit.MINUTES);
+        return StreamServiceGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.MINUTES);
     }
 
     private static PutRecordRequest.Builder put(int bytes) {

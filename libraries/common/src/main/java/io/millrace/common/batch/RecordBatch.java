@@ -47,6 +47,11 @@ public final class RecordBatch {
         return buffer.remaining() >= HEADER_BYTES && buffer.getLong(buffer.position() + PRODUCER_ID) >= 0;
     }
 
+    /** Returns whether the buffer begins with the header of a batch that is not compressed. Nothing is validated. */
+    public static boolean isUncompressed(ByteBuffer buffer) {
+        return buffer.remaining() >= HEADER_BYTES && (buffer.getShort(buffer.position() + ATTRIBUTES) & CODEC) == 0;
+    }
+
     /** Checks the framing of the batch between the buffer's position and limit, without copying it or reading its records. */
     public static RecordBatch of(ByteBuffer buffer) {
         ByteBuffer bytes = buffer.slice();

@@ -13,8 +13,8 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /**
- * Carries a {@link FetchBuffer} along with a call within one process. Protocol Buffers would copy direct memory, but the in-process
- * transport passes a header's stream as the same object. Over a network, the header is empty and has no effect.
+ * Carries a {@link FetchBuffer} along with a call within one process. Protocol Buffers would copy direct memory, but such a
+ * call passes a header's stream as the same object. Over a network, the header is empty and has no effect.
  */
 public final class FetchBuffers implements ServerInterceptor {
 
