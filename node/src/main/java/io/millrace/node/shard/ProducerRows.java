@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The stored producers of one shard. The shard makes one call at a time, except for {@link #cached}. */
 public interface ProducerRows {
 
-    @Nullable
-    ProducerMemory get(ProducerId producer);
+    @Nullable ProducerMemory get(ProducerId producer);
 
     /** Returns a producer if that takes no read. Any thread may call this at any time. */
     default Optional<ProducerMemory> cached(ProducerId producer) {

@@ -56,8 +56,7 @@ final class ProducerTable {
     }
 
     /** Waits neither for the disk nor for another thread if the producer is {@linkplain #onHeap on the heap}. */
-    @Nullable
-    ProducerMemory get(ProducerId producer) {
+    @Nullable ProducerMemory get(ProducerId producer) {
         return onHeap(producer).orElseGet(() -> read(producer));
     }
 

@@ -66,7 +66,7 @@ public enum Pressure {
             + " The metric millrace_queue_overflows_total names the queue."),
     /** The threads that run the calls of all ports. */
     CALL_THREADS("Thousands of calls wait for a thread, so all clients of this server are delayed."
-            + " Look for a client that makes that many at once, and give it a quota."),
+            + " Look for a client that makes that many at once."),
     /** The passwords that wait to be verified. */
     PASSWORDS("Passwords wait to be verified or are rejected unchecked."
             + " Look in the access log for a client that keeps sending wrong ones."),

@@ -298,6 +298,11 @@ public final class RatisStateMachine<R> extends BaseStateMachine
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
+        if (position.index() > applied.index() && Bulk.commandBytes(entry) > 0) {
+            throw broken(
+                    "applying log index " + position.index(),
+                    new IllegalStateException("Ratis has not offered the entry in advance; see patch 26"));
+        }
         R result = results.remove(position);
         RaftClientRequest request = transaction.getClientRequest();
         if (result != null && request != null && request.getMessage() instanceof Proposal<?> proposal) {
