@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +83,12 @@ class StoreCostTest {
         }
         assertThat(readAfterRestart(digest)).isLessThan(2 * live);
 
-        File[] positions = directory.resolve("db/positions").toFile().listFiles();
+        // The last log file has no block of the shard that is read.
+        File[] positions = directory.resolve("db/positions").toFile().listFiles((in, name) -> !name.startsWith("800-"));
+        List<byte[]> intact = new ArrayList<>();
+        for (File file : positions) {
+            intact.add(Files.readAllBytes(file.toPath()));
+        }
         Files.delete(positions[0].toPath());
         Files.write(positions[1].toPath(), new byte[0]);
         Files.write(positions[2].toPath(), Files.readAllBytes(positions[3].toPath()));
@@ -90,8 +96,11 @@ class StoreCostTest {
         flipped[16] ^= 1;
         Files.write(positions[3].toPath(), flipped);
 
-        assertThat(readAfterRestart(digest)).as("four files are scanned").isGreaterThan(3 * live);
-        assertThat(readAfterRestart(digest)).isLessThan(2 * live);
+        long withScans = readAfterRestart(digest);
+        for (int i = 0; i < positions.length; i++) {
+            assertThat(positions[i]).hasBinaryContent(intact.get(i));
+        }
+        assertThat(withScans).as("scans read only the heads of large entries").isLessThan(2 * live);
     }
 
     private long readAfterRestart(byte[] digest) throws IOException {
