@@ -73,7 +73,7 @@ class FrozenClientsIT {
     private static MillraceClient client;
 
     private final List<AutoCloseable> frozen = new ArrayList<>();
-    private final double endedBefore = ended();
+    private double endedBefore = ended();
 
     @BeforeAll
     static void start() {
@@ -201,33 +201,42 @@ class FrozenClientsIT {
                 FROZEN,
                 ReaderOptions.subscribed().from(StartPosition.trimHorizon()).withBufferBytes(1 << 20))) {
             Await.until("the sleeper has subscribed", () -> metric("millrace_subscribers") == 1);
-            ManagedChannel channel = NettyChannelBuilder.forTarget(server.endpoint())
-                    .usePlaintext()
-                    .flowControlWindow(WINDOW_BYTES)
-                    .build();
-            for (int i = 0; i < 150; i++) {
-                ClientCall<SubscribeRequest, SubscribeEvent> call =
-                        channel.newCall(StreamServiceGrpc.getSubscribeMethod(), CallOptions.DEFAULT);
-                call.start(new ClientCall.Listener<>() {}, new Metadata());
-                call.sendMessage(SubscribeRequest.newBuilder()
-                        .setStreamName(FROZEN)
-                        .setShardId(SHARD)
-                        .setStart(StartingPosition.newBuilder().setType(StartType.TRIM_HORIZON))
-                        .build());
-                call.halfClose();
-                frozen.add(() -> call.cancel("the test has ended", null));
+            // The sleeper is in the way only once it holds a response, and the first frozen clients may get the memory
+            // before it.
+            for (int wave = 1; metric("millrace_subscribers") > 0; wave++) {
+                assertThat(wave).as("the waves until the sleeper is ended too").isLessThanOrEqualTo(4);
+                endedBefore = ended();
+                freezeGrpcSubscribers();
+                readUntilFrozenClientsAreEnded(() -> read(ReaderOptions.polling()), RECORDS);
+                assertThat(read(ReaderOptions.subscribed())).isEqualTo(RECORDS);
+                leave();
+                Await.until("at most the sleeper is left", () -> metric("millrace_subscribers") <= 1);
             }
-            frozen.add(channel::shutdownNow);
-
-            readUntilFrozenClientsAreEnded(() -> read(ReaderOptions.polling()), RECORDS);
-            assertThat(read(ReaderOptions.subscribed())).isEqualTo(RECORDS);
-            leave();
-            Await.until("the server has ended the sleeper too", () -> metric("millrace_subscribers") == 0);
 
             List<String> keys = new ArrayList<>();
             poll(asleep, keys, BACKLOG.size());
             assertThat(keys).isEqualTo(BACKLOG);
         }
+    }
+
+    private void freezeGrpcSubscribers() {
+        ManagedChannel channel = NettyChannelBuilder.forTarget(server.endpoint())
+                .usePlaintext()
+                .flowControlWindow(WINDOW_BYTES)
+                .build();
+        for (int i = 0; i < 150; i++) {
+            ClientCall<SubscribeRequest, SubscribeEvent> call =
+                    channel.newCall(StreamServiceGrpc.getSubscribeMethod(), CallOptions.DEFAULT);
+            call.start(new ClientCall.Listener<>() {}, new Metadata());
+            call.sendMessage(SubscribeRequest.newBuilder()
+                    .setStreamName(FROZEN)
+                    .setShardId(SHARD)
+                    .setStart(StartingPosition.newBuilder().setType(StartType.TRIM_HORIZON))
+                    .build());
+            call.halfClose();
+            frozen.add(() -> call.cancel("the test has ended", null));
+        }
+        frozen.add(channel::shutdownNow);
     }
 
     private void readUntilFrozenClientsAreEnded(Supplier<List<String>> read, List<String> expected) {
