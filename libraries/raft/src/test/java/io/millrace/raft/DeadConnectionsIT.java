@@ -23,7 +23,7 @@ class DeadConnectionsIT {
     private static final String FIRST = "the first command";
 
     /** Where an election would hide the fault, the timeouts outlast the pauses of a busy machine. */
-    private static final RaftTuning STABLE_LEADERS = RaftCluster.TUNING.withTimeouts(new RaftTuning.Timeouts(
+    static final RaftTuning STABLE_LEADERS = RaftCluster.TUNING.withTimeouts(new RaftTuning.Timeouts(
             Duration.ofSeconds(3),
             Duration.ofSeconds(4),
             Duration.ofMillis(150),
@@ -56,8 +56,11 @@ class DeadConnectionsIT {
     @Test
     void entriesFlowAgainAlthoughHeartbeatsNeverStopped() {
         start(STABLE_LEADERS);
+        cluster.awaitSockets("on sockets");
 
-        assertThat(firewall.forget(connection -> connection.hasCarried(FIRST))).isGreaterThanOrEqualTo(2);
+        // A leader falls back from its sockets to the connections that carried its first entries.
+        assertThat(firewall.forget(connection -> connection.isSocket() || connection.hasCarried("requestVote")))
+                .isGreaterThanOrEqualTo(4);
 
         cluster.write(GROUP, "second");
         awaitEverywhere("second");

@@ -1,11 +1,13 @@
 package io.millrace.raft;
 
+import static io.millrace.raft.RelayPort.observer;
+
 import io.millrace.common.id.NodeId;
+import io.millrace.common.net.Endpoint;
+import io.millrace.raft.socket.FrameSocket;
 import io.millrace.testkit.TestPorts;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,6 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,14 +37,13 @@ import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceStub;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.util.function.CheckedConsumer;
 
 /**
- * Relays Raft's messages, and delays, repeats and loses them. As with TCP, the messages of one call stay in order, a loss breaks the call,
+ * Relays Raft's messages on both transports, and delays, repeats and loses them. As with TCP, the messages of one call stay in order, a loss breaks the call,
  * and what is under way may still arrive. The {@link RaftRules} see each message as soon as it has left its sender. Thread-safe.
  */
 final class FaultyNetwork implements AutoCloseable {
@@ -107,7 +109,7 @@ final class FaultyNetwork implements AutoCloseable {
     @Override
     public void close() {
         for (Relay relay : relays.values()) {
-            relay.server.shutdownNow();
+            relay.server.close();
             relay.channel.shutdownNow();
         }
         wire.shutdownNow();
@@ -219,41 +221,50 @@ final class FaultyNetwork implements AutoCloseable {
         }
     }
 
-    static <T> StreamObserver<T> observer(Consumer<T> next, Consumer<Throwable> failed, Runnable completed) {
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(T value) {
-                next.accept(value);
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                failed.accept(failure);
-            }
-
-            @Override
-            public void onCompleted() {
-                completed.run();
-            }
-        };
-    }
-
     private final class Relay extends RaftServerProtocolServiceImplBase {
         private final int port = TestPorts.next();
         private final ManagedChannel channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
-        private final Server server;
+        private final RelayPort server;
 
         Relay(RaftMember member) {
-            try {
-                server = NettyServerBuilder.forAddress(new InetSocketAddress(
-                                InetAddress.getLoopbackAddress(), RaftCluster.port(member.raftAddress())))
-                        .addService(this)
-                        .build()
-                        .start();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            server = new RelayPort(
+                    RaftCluster.port(member.raftAddress()), this, caller -> appends(caller, this::socket));
+        }
+
+        /** Opens a socket to the member. The follower's thread may be stalled, so another one than the wire's sends. */
+        private StreamObserver<AppendEntriesRequestProto> socket(StreamObserver<AppendEntriesReplyProto> responses) {
+            Socket tcp = new Socket();
+            CompletableFuture<FrameSocket> connected = new CompletableFuture<>();
+            Thread.startVirtualThread(() -> {
+                try (tcp) {
+                    connected.complete(FrameSocket.connect(tcp, new Endpoint("127.0.0.1", port), null));
+                    while (true) {
+                        var response = connected.join().receive(AppendEntriesReplyProto.parser(), RelayPort.MAX_BYTES);
+                        rules.count("responses on sockets");
+                        responses.onNext(response);
+                    }
+                } catch (IOException ended) {
+                    connected.completeExceptionally(ended);
+                    responses.onError(ended);
+                }
+            });
+            AtomicReference<CompletableFuture<FrameSocket>> last = new AtomicReference<>(connected);
+            Consumer<CheckedConsumer<FrameSocket, IOException>> next = step -> last.set(last.get()
+                    .thenApplyAsync(
+                            socket -> {
+                                try {
+                                    step.accept(socket);
+                                } catch (IOException ended) {
+                                    socket.close();
+                                }
+                                return socket;
+                            },
+                            Thread::startVirtualThread));
+            return observer(
+                    request -> next.accept(socket -> socket.send(request)),
+                    failure -> {},
+                    () -> next.accept(socket -> tcp.shutdownOutput()));
         }
 
         private RaftServerProtocolServiceStub stub() {
@@ -263,11 +274,15 @@ final class FaultyNetwork implements AutoCloseable {
 
         @Override
         public StreamObserver<AppendEntriesRequestProto> appendEntries(StreamObserver<AppendEntriesReplyProto> caller) {
+            return appends(caller, stub()::appendEntries);
+        }
+
+        private StreamObserver<AppendEntriesRequestProto> appends(
+                StreamObserver<AppendEntriesReplyProto> caller,
+                Function<StreamObserver<AppendEntriesReplyProto>, StreamObserver<AppendEntriesRequestProto>> open) {
             return new Call<>(
                     new Method<>(
-                            AppendEntriesRequestProto::getServerRequest,
-                            AppendEntriesReplyProto::getServerReply,
-                            stub()::appendEntries),
+                            AppendEntriesRequestProto::getServerRequest, AppendEntriesReplyProto::getServerReply, open),
                     Optional.of(caller));
         }
 

@@ -13,11 +13,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /** Takes the Raft addresses of members, and passes their connections on. A connection that it has forgotten stays open, and carries nothing. */
@@ -28,16 +31,25 @@ final class ForgetfulFirewall implements AutoCloseable {
     private final List<Closeable> sockets = new CopyOnWriteArrayList<>();
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
     private final Queue<String> fatalTexts = new ConcurrentLinkedQueue<>();
+    private final Map<RaftMember, Integer> ports = new ConcurrentHashMap<>();
     private volatile Predicate<RaftMember> unreachable = member -> false;
 
     /** A connection to a member. */
     static final class Connection {
         final RaftMember to;
         private final StringBuilder received = new StringBuilder();
+        private final Socket client;
+        private final AtomicLong returned = new AtomicLong();
         private volatile boolean forgotten;
 
-        Connection(RaftMember to) {
+        Connection(RaftMember to, Socket client) {
             this.to = to;
+            this.client = client;
+        }
+
+        /** Returns whether it carries entries without gRPC. */
+        synchronized boolean isSocket() {
+            return !received.isEmpty() && received.charAt(0) == '\u00b7';
         }
 
         synchronized void carries(String text) {
@@ -55,7 +67,8 @@ final class ForgetfulFirewall implements AutoCloseable {
         try {
             ServerSocket listener = new ServerSocket(RaftCluster.port(member.raftAddress()), 50, LOOPBACK);
             sockets.add(listener);
-            threads.execute(() -> accept(listener, member, port));
+            ports.put(member, port);
+            threads.execute(() -> accept(listener, member));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -75,6 +88,24 @@ final class ForgetfulFirewall implements AutoCloseable {
         forget(connection -> members.test(connection.to));
     }
 
+    /** Closes connections, so that their clients notice. */
+    void reset(Predicate<Connection> chosen) {
+        connections.stream().filter(chosen).forEach(connection -> close(connection.client));
+    }
+
+    /** Leads new connections to one member's address to another member. */
+    void redirect(RaftMember from, RaftMember to) {
+        ports.put(from, ports.get(to));
+    }
+
+    /** Returns how often bytes have come back from a member's address. */
+    long returnedMessages(RaftMember from) {
+        return connections.stream()
+                .filter(connection -> connection.to.equals(from))
+                .mapToLong(connection -> connection.returned.get())
+                .sum();
+    }
+
     /** Forgets the next few connections on which a text appears. */
     void forgetAt(String text, int count) {
         fatalTexts.addAll(Collections.nCopies(count, text));
@@ -84,17 +115,17 @@ final class ForgetfulFirewall implements AutoCloseable {
         return connections.stream().filter(chosen).count();
     }
 
-    private void accept(ServerSocket listener, RaftMember member, int port) {
+    private void accept(ServerSocket listener, RaftMember member) {
         while (!listener.isClosed()) {
             try {
                 Socket client = listener.accept();
                 sockets.add(client);
-                Connection connection = new Connection(member);
+                Connection connection = new Connection(member, client);
                 connections.add(connection);
                 if (unreachable.test(member)) {
                     connection.forgotten = true;
                 }
-                threads.execute(() -> connect(connection, client, port));
+                threads.execute(() -> connect(connection, client, ports.get(member)));
             } catch (IOException closed) {
                 return;
             }
@@ -125,6 +156,7 @@ final class ForgetfulFirewall implements AutoCloseable {
                         connection.forgotten = true;
                     } else {
                         to.getOutputStream().write(buffer, 0, size);
+                        connection.returned.addAndGet(to.equals(connection.client) ? 1 : 0);
                     }
                 }
             }

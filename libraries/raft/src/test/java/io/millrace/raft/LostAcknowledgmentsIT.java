@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
 import io.millrace.raft.log.Commands;
+import io.millrace.raft.ratis.LogDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 class LostAcknowledgmentsIT {
     private static final String APPEND = "RaftServerImpl.appendEntries";
     private static final String QUEUED = APPEND + ".logComplete";
-    private static final String WRITER = "SegmentedRaftLogWorker.runWorker";
 
     /** The tests keep one leader, so the election timeouts outlast the pauses of a busy machine. */
     private static final RaftTuning STABLE_LEADERS = RaftCluster.TUNING.withTimeouts(new RaftTuning.Timeouts(
@@ -43,18 +44,21 @@ class LostAcknowledgmentsIT {
 
     private final Set<Object> unheard = ConcurrentHashMap.newKeySet();
 
+    private final List<FaultyDisk> disks = new ArrayList<>();
+
     @TempDir
     Path directory;
 
     @AfterEach
     void repairStreams() {
-        List.of(APPEND, QUEUED, WRITER).forEach(CodeInjectionForTesting::remove);
+        List.of(APPEND, QUEUED).forEach(CodeInjectionForTesting::remove);
+        disks.forEach(FaultyDisk::close);
     }
 
     @Test
     void aLoneWriteIsCommitted() {
         try (RaftCluster cluster = new RaftCluster(directory, STABLE_LEADERS, List.of(RaftCluster.GROUP))) {
-            cluster.write(RaftCluster.GROUP, "first");
+            cluster.awaitSockets("first");
             CommandLog<String> leader = leader(cluster);
             loseAcknowledgments(LostAcknowledgmentsIT::isLone);
 
@@ -98,16 +102,9 @@ class LostAcknowledgmentsIT {
             cluster.await(
                     "the follower is up to date",
                     () -> cluster.log(slow).status().appliedIndex() >= before);
-            cluster.crash(slow);
-            CodeInjectionForTesting.put(
-                    WRITER, (server, none, arguments) -> slow.value().equals(String.valueOf(server)) && disk.join());
-
-            cluster.restart(slow);
-            // A new entry in the same append would make even Ratis wait for the disk.
-            cluster.await(
-                    "the entry that a started replica asks for is committed",
-                    () -> leader.status().commitIndex() > before);
             cluster.crash(followers.get(1));
+            disks.add(new FaultyDisk(cluster, slow));
+            disks.getFirst().stall(LogDisk.Step.WRITE, disk);
             AtomicInteger deliveries = failFirstDelivery();
 
             CompletableFuture<?> write = leader.propose(ByteBuffer.wrap("lone".getBytes(UTF_8)));
@@ -127,34 +124,53 @@ class LostAcknowledgmentsIT {
     /** Fails an append after the follower has queued it for its disk, and counts how often it arrives. */
     private static AtomicInteger failFirstDelivery() {
         AtomicInteger deliveries = new AtomicInteger();
+        Set<Thread> failing = failAfterQueuing();
+        CodeInjectionForTesting.put(APPEND, (follower, leader, arguments) -> {
+            if (((AppendEntriesRequestProto) arguments[1])
+                    .getEntriesList().stream().noneMatch(LostAcknowledgmentsIT::isLone)) {
+                return false;
+            }
+            if (callContext() == null) {
+                throw new IllegalStateException(
+                        "The test ends this socket, because only gRPC names an append that has failed.");
+            }
+            return deliveries.incrementAndGet() == 1 && failing.add(Thread.currentThread());
+        });
+        return deliveries;
+    }
+
+    /** Returns the threads whose current append fails once it is queued. */
+    private static Set<Thread> failAfterQueuing() {
         Set<Thread> failing = ConcurrentHashMap.newKeySet();
-        CodeInjectionForTesting.put(
-                APPEND,
-                (follower, leader, arguments) -> ((AppendEntriesRequestProto) arguments[1])
-                                .getEntriesList().stream().anyMatch(LostAcknowledgmentsIT::isLone)
-                        && deliveries.incrementAndGet() == 1
-                        && failing.add(Thread.currentThread()));
         CodeInjectionForTesting.put(QUEUED, (follower, none, arguments) -> {
             if (failing.remove(Thread.currentThread())) {
                 throw new IllegalStateException("The test fails this append.");
             }
             return true;
         });
-        return deliveries;
+        return failing;
     }
 
     private static boolean isLone(LogEntryProto entry) {
         return UTF_8.decode(Commands.of(entry)).toString().equals("lone");
     }
 
-    /** Loses the responses to appends of the chosen entries. gRPC resets a stream whose context times out, and Ratis still stores the entries. */
+    /**
+     * Loses the responses to appends of the chosen entries, which Ratis still stores. gRPC resets a stream whose context times out, and a socket
+     * ends without naming the append that has failed.
+     */
     private void loseAcknowledgments(Predicate<LogEntryProto> chosen) {
+        Set<Thread> failing = failAfterQueuing();
         CodeInjectionForTesting.put(APPEND, (follower, leader, arguments) -> {
             AppendEntriesRequestProto append = (AppendEntriesRequestProto) arguments[1];
             Context.CancellableContext call = callContext();
             if (append.getEntriesList().stream().anyMatch(chosen)) {
                 unheard.add(follower);
-                call.cancel(new TimeoutException());
+                if (call == null) {
+                    failing.add(Thread.currentThread());
+                } else {
+                    call.cancel(new TimeoutException());
+                }
             }
             return true;
         });

@@ -14,6 +14,7 @@ import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.ReplicatedStateMachine;
 import io.millrace.raft.log.GroupUuid;
+import io.millrace.raft.ratis.LogDisk;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.LogCluster;
@@ -81,7 +82,38 @@ final class RaftCluster implements LogCluster {
 
     /** Creates three hosts without starting them. They listen on the given ports, so that a relay can take their addresses. */
     static RaftCluster stopped(Path dir, RaftTuning tuning, ToIntFunction<RaftMember> listenPorts) {
-        return new RaftCluster(dir, tuning, List.of(GROUP), null, 3, listenPorts);
+        return stopped(dir, tuning, List.of(GROUP), listenPorts);
+    }
+
+    static RaftCluster stopped(
+            Path dir, RaftTuning tuning, List<GroupId> groups, ToIntFunction<RaftMember> listenPorts) {
+        return new RaftCluster(dir, tuning, groups, null, 3, listenPorts);
+    }
+
+    NodeId leaderOf(GroupId group) {
+        return nodes().stream()
+                .filter(node -> log(node, group).leadership().ready())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Writes a command until each follower has synced it on the thread of a socket. */
+    void awaitSockets(String command) {
+        write(GROUP, command);
+        NodeId leader = leaderOf(GROUP);
+        for (NodeId node : nodes().stream().filter(it -> !it.equals(leader)).toList()) {
+            AtomicBoolean synced = new AtomicBoolean();
+            try (FaultyDisk disk = new FaultyDisk(this, node)) {
+                disk.beforeEachStep((step, path) -> synced.compareAndSet(
+                        false,
+                        step == LogDisk.Step.SYNC
+                                && Thread.currentThread().getName().startsWith("raft-appends-")));
+                await(node + " syncs on the thread of its socket", () -> {
+                    write(GROUP, command);
+                    return synced.get();
+                });
+            }
+        }
     }
 
     private RaftCluster(

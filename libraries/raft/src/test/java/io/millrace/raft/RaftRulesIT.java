@@ -27,6 +27,7 @@ class RaftRulesIT {
     private static final Set<String> EVENTS = Set.of(
             "records",
             "acknowledgments",
+            "responses on sockets",
             "votes",
             "delays",
             "repeats",

@@ -301,7 +301,7 @@ final class ScriptedGroup implements AutoCloseable {
         @Override
         public StreamObserver<AppendEntriesRequestProto> appendEntries(
                 StreamObserver<AppendEntriesReplyProto> responses) {
-            return FaultyNetwork.observer(
+            return RelayPort.observer(
                     append -> respond(
                             responses,
                             AppendEntriesReplyProto.newBuilder()

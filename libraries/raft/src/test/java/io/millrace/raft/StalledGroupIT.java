@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two groups have the same leader, so their responses arrive on the same connections and event loops. One of them is stalled in each place where
+ * Two groups have the same leader, so their heartbeats share connections and event loops. One of them is stalled in each place where
  * a write can wait. The other must go on, and so must the heartbeats of both.
  */
 class StalledGroupIT {
@@ -68,9 +68,9 @@ class StalledGroupIT {
         cluster = new RaftCluster(directory, TUNING, List.of(GROUP, OTHER));
         cluster.write(GROUP, "first");
         cluster.write(OTHER, "first");
-        leader = leaderOf(GROUP);
-        if (!leaderOf(OTHER).equals(leader)) {
-            cluster.log(leaderOf(OTHER), OTHER)
+        leader = cluster.leaderOf(GROUP);
+        if (!cluster.leaderOf(OTHER).equals(leader)) {
+            cluster.log(cluster.leaderOf(OTHER), OTHER)
                     .transferLeadership(leader, TIMEOUT)
                     .join();
             cluster.write(OTHER, "second");
@@ -202,7 +202,7 @@ class StalledGroupIT {
 
     /** Whoever commits a change must act on it, which needs the server's lock and may wait. A new priority counts as a change. */
     @Test
-    void aChangeOfMembersIsNotCommittedOnAnEventLoop() throws IOException {
+    void aChangeOfMembersIsNotCommittedByTheThreadOfAResponse() throws IOException {
         long jointEntry = division().getRaftLog().getNextIndex();
         CompletableFuture<Void> locked = new CompletableFuture<>();
         followers()
@@ -258,27 +258,31 @@ class StalledGroupIT {
     }
 
     @Test
-    void aProposerDoesNotWaitForAFollowerWhoseStreamIsFull() {
+    void aFollowerThatReadsNoEntriesHoldsUpNeitherProposersNorItsHeartbeats() {
         NodeId follower = followers().get(0);
         GrpcLogAppender sender = sender(follower);
-        CallStreamObserver<?> stream = stream(sender);
-        hold(() -> {
-            synchronized (cluster.host(follower).division(GROUP)) {
-                keepLock();
+        CompletableFuture<Void> hung = hang(follower);
+        write(1);
+        assertThat(hung).succeedsWithin(TIMEOUT);
+
+        cluster.await("entries are held back", () -> {
+            for (int size : List.of(900 << 10, 1, 100 << 10)) {
+                assertThat(CompletableFuture.supplyAsync(() -> stalled().propose(ByteBuffer.allocate(size)))
+                                .thenCompose(write -> write))
+                        .succeedsWithin(TIMEOUT);
             }
+            return sender.hasAppendEntries();
         });
 
-        // Between 2 and 4 MiB of the window are free. The next small entry finds the stream full and its sender idle.
-        int large = 900 << 10;
-        for (int size : List.of(large, large, large, 1, large, 1, large, 1, 1, 1)) {
-            assertThat(CompletableFuture.supplyAsync(() -> stalled().propose(ByteBuffer.allocate(size)))
-                            .thenCompose(write -> write))
-                    .succeedsWithin(TIMEOUT);
-        }
-
-        assertThat(stream(sender)).as("A new connection would end the wait.").isSameAs(stream);
-        assertThat(stream.isReady()).isFalse();
-        assertThat(sender.hasAppendEntries()).as("entries are held back").isTrue();
+        assertThatTheRestGoesOn();
+        Timestamp asked = Timestamp.currentTime();
+        sender.triggerHeartbeat();
+        cluster.await(
+                "it responds to a heartbeat",
+                () -> sender.getFollower()
+                                .getLastRespondedAppendEntriesSendTime()
+                                .compareTo(asked)
+                        > 0);
     }
 
     @Test
@@ -417,12 +421,5 @@ class StalledGroupIT {
 
     private static Division division() {
         return cluster.host(leader).division(GROUP);
-    }
-
-    private static NodeId leaderOf(GroupId group) {
-        return cluster.nodes().stream()
-                .filter(node -> cluster.log(node, group).leadership().ready())
-                .findFirst()
-                .orElseThrow();
     }
 }

@@ -2,11 +2,15 @@ package io.millrace.raft;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.net.Endpoint;
 import io.millrace.common.tls.TlsFiles;
+import io.millrace.raft.socket.FrameSocket;
 import io.millrace.testkit.TestAuthority;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -25,10 +29,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,9 +56,66 @@ class TlsIT {
         TlsFiles files = files(new TestAuthority("authority"));
         try (RaftCluster cluster = cluster(tls(files, files.trust().orElseThrow(), Duration.ofHours(1)))) {
             propose(cluster, "secret");
+            cluster.awaitSockets("on sockets");
             String address = cluster.members().get(0).raftAddress();
             assertThat(acceptsAClientWithoutCertificate(address)).isFalse();
         }
+    }
+
+    @Test
+    void aSocketNeedsTheCertificatesOfMembersAndEndsAtItsMaximumAge() throws Exception {
+        TestAuthority authority = new TestAuthority("authority");
+        TlsFiles files = files(authority);
+        X509ExtendedTrustManager trust = files.trust().orElseThrow();
+        RaftTls member = tls(files, trust, Duration.ofSeconds(2));
+        try (RaftCluster cluster = cluster(member)) {
+            Endpoint address = Endpoint.parse(cluster.members().get(0).raftAddress(), 1);
+
+            try (Socket plain = new Socket(address.host(), address.port())) {
+                plain.getOutputStream().write(new byte[] {(byte) 0xB7, 0, 0, 0, 0, 0, 0, 0, 0});
+                assertThat(plain.getInputStream().read()).as("the greeting").isNotEqualTo(0xB7);
+            }
+            assertRejected(address, other(authority.certifySubject("CN=client", "client.example"), trust));
+            assertRejected(address, other(new TestAuthority("other").certifySubject("CN=x", "127.0.0.1"), trust));
+
+            try (Socket tcp = new Socket()) {
+                FrameSocket socket = FrameSocket.connect(tcp, address, member);
+                tcp.setSoTimeout(30_000);
+                assertThatThrownBy(() -> socket.receive(AppendEntriesReplyProto.parser(), 100))
+                        .isInstanceOf(EOFException.class);
+            }
+        }
+    }
+
+    @Test
+    void aLeaderChecksTheHostOfItsFollower() throws Exception {
+        TestAuthority authority = new TestAuthority("authority");
+        TlsFiles files = files(authority);
+        X509ExtendedTrustManager trust = files.trust().orElseThrow();
+        RaftTls elsewhere = other(authority.certifySubject("CN=elsewhere", "elsewhere.example"), trust);
+        try (RaftCluster cluster = cluster(elsewhere);
+                Socket tcp = new Socket()) {
+            Endpoint address = Endpoint.parse(cluster.members().get(0).raftAddress(), 1);
+
+            assertThatThrownBy(() -> FrameSocket.connect(tcp, address, tls(files, trust, Duration.ofHours(1))))
+                    .isInstanceOf(SSLHandshakeException.class)
+                    .hasMessageContaining("subject alternative names");
+        }
+    }
+
+    private static void assertRejected(Endpoint address, RaftTls tls) throws IOException {
+        try (Socket tcp = new Socket()) {
+            assertThatThrownBy(() -> FrameSocket.connect(tcp, address, tls)).isInstanceOf(IOException.class);
+        }
+    }
+
+    private RaftTls other(TestAuthority.Certified certified, X509ExtendedTrustManager trust) throws IOException {
+        Path certificate = dir.resolve("other.crt");
+        Path key = dir.resolve("other.key");
+        certified.write(certificate, key);
+        TlsFiles files = new TlsFiles(
+                new TlsFiles.Paths(Optional.of(certificate), Optional.of(key), Optional.empty()), environment.time());
+        return tls(files, trust, Duration.ofHours(1));
     }
 
     /** The authority is replaced too, in three steps as an operator does it. */
@@ -64,7 +127,7 @@ class TlsIT {
         Witness witness = new Witness(files.trust().orElseThrow());
         try (RaftCluster cluster = cluster(tls(files, witness, Duration.ofSeconds(1)))) {
             propose(cluster, "before");
-            NodeId leader = leader(cluster);
+            NodeId leader = cluster.leaderOf(RaftCluster.GROUP);
             long term = cluster.log(leader).leadership().term();
 
             Files.writeString(trusted(), first.certificate() + second.certificate());
@@ -83,6 +146,7 @@ class TlsIT {
                         .join();
                 return witness.seen("CN=renewed") > 20;
             });
+            cluster.awaitSockets("on sockets");
             assertThat(cluster.log(leader).leadership().term()).isEqualTo(term);
         }
     }
@@ -96,17 +160,10 @@ class TlsIT {
                 "a leader",
                 () -> cluster.nodes().stream()
                         .anyMatch(node -> cluster.log(node).leadership().ready()));
-        cluster.log(leader(cluster))
+        cluster.log(cluster.leaderOf(RaftCluster.GROUP))
                 .propose(ByteBuffer.wrap(command.getBytes(UTF_8)))
                 .orTimeout(30, TimeUnit.SECONDS)
                 .join();
-    }
-
-    private static NodeId leader(RaftCluster cluster) {
-        return cluster.nodes().stream()
-                .filter(node -> cluster.log(node).leadership().ready())
-                .findFirst()
-                .orElseThrow();
     }
 
     private static RaftTls tls(TlsFiles files, X509ExtendedTrustManager trust, Duration age) {
@@ -186,13 +243,17 @@ class TlsIT {
         }
 
         @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {
-            throw new UnsupportedOperationException();
+        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
+            rules.checkClientTrusted(chain, type, socket);
+            sees(chain);
         }
 
         @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {
-            throw new UnsupportedOperationException();
+        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
+            rules.checkServerTrusted(chain, type, socket);
+            sees(chain);
         }
 
         @Override

@@ -1,9 +1,10 @@
 package io.millrace.raft.transport;
 
+import io.millrace.raft.RaftTls;
 import io.millrace.raft.replica.LeadershipCheck;
-import io.millrace.raft.transport.SilentPeers.Kind;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -20,9 +21,10 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis' gRPC transport, in which a {@link LeadershipCheck} and {@link SilentPeers} see a leader's appends and their responses. Ratis
+ * Ratis' gRPC transport, in which a {@link LeadershipCheck} sees a leader's appends and their responses. Ratis
  * creates it by its name, {@code raft.rpc.type}.
  */
 final class ObservedGrpc implements RpcType {
@@ -31,8 +33,12 @@ final class ObservedGrpc implements RpcType {
 
     /** Passes the observers to the factory that Ratis makes with these parameters. */
     static void checks(
-            Parameters parameters, Map<RaftGroupId, LeadershipCheck> checks, PeerGate gate, SilentPeers silent) {
-        parameters.put(CHECKS, new Checks(checks, gate, silent), Checks.class);
+            Parameters parameters,
+            Map<RaftGroupId, LeadershipCheck> checks,
+            PeerGate gate,
+            SilentPeers silent,
+            @Nullable RaftTls tls) {
+        parameters.put(CHECKS, new Checks(checks, gate, silent, tls), Checks.class);
     }
 
     @Override
@@ -45,7 +51,11 @@ final class ObservedGrpc implements RpcType {
         return new Factory(parameters, parameters.getNonNull(CHECKS, Checks.class));
     }
 
-    private record Checks(Map<RaftGroupId, LeadershipCheck> ofGroups, PeerGate gate, SilentPeers silent) {}
+    private record Checks(
+            Map<RaftGroupId, LeadershipCheck> ofGroups,
+            PeerGate gate,
+            SilentPeers silent,
+            @Nullable RaftTls tls) {}
 
     private static final class Factory extends GrpcFactory {
 
@@ -62,38 +72,37 @@ final class ObservedGrpc implements RpcType {
                     (GrpcServicesImpl) super.newRaftServerRpc(server),
                     checks.gate(),
                     checks.silent(),
-                    checks.ofGroups());
+                    checks.ofGroups(),
+                    checks.tls(),
+                    ConcurrentHashMap.newKeySet(),
+                    new ConcurrentHashMap<>());
         }
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
             LeadershipCheck check = checks.ofGroups().get(division.getGroup().getGroupId());
             if (check == null) {
-                return new StampedRpc.Appender(division, leader, follower); // The group is being removed.
+                return new EntrySender(division, leader, follower); // The group is being removed.
             }
             LeadershipCheck.Member member = check.follows(leader, follower.getId());
-            LogAppender appender =
-                    new StampedRpc.Appender(division, new ObservedLeader(leader, member, checks.silent()), follower);
+            LogAppender appender = new EntrySender(division, new ObservedLeader(leader, member), follower);
             member.askBy(appender::triggerHeartbeat);
             return appender;
         }
     }
 
     /** What the appender of one member calls. */
-    private record ObservedLeader(LeaderState leader, LeadershipCheck.Member member, SilentPeers silent)
-            implements LeaderState {
+    private record ObservedLeader(LeaderState leader, LeadershipCheck.Member member) implements LeaderState {
 
         @Override
         public AppendEntriesRequestProto newAppendEntriesRequestProto(
                 FollowerInfo follower, List<LogEntryProto> entries, TermIndex previous, long callId) {
             member.sends(callId);
-            silent.sent(follower.getId(), entries.isEmpty() ? Kind.HEARTBEATS : Kind.ENTRIES);
             return leader.newAppendEntriesRequestProto(follower, entries, previous, callId);
         }
 
         @Override
         public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
-            silent.responded(appender.getFollowerId(), reply.getIsHearbeat() ? Kind.HEARTBEATS : Kind.ENTRIES);
             if (reply.getResult() == AppendResult.SUCCESS) {
                 member.accepted(reply.getServerReply().getCallId());
             }
@@ -112,9 +121,6 @@ final class ObservedGrpc implements RpcType {
 
         @Override
         public boolean onFollowerTerm(FollowerInfo follower, long followerTerm) {
-            // A follower of a later leader has responded, and the appender drops the response.
-            silent.responded(follower.getId(), Kind.HEARTBEATS);
-            silent.responded(follower.getId(), Kind.ENTRIES);
             return leader.onFollowerTerm(follower, followerTerm);
         }
 

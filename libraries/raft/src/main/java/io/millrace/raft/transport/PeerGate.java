@@ -26,7 +26,12 @@ final class PeerGate implements ServerInterceptor {
     /** Far above the numbers of Ratis' own fields. */
     private static final int STAMP_FIELD = 2000;
 
+    private final NodeId self;
     private volatile PeerCheck check = PeerCheck.NONE;
+
+    PeerGate(NodeId self) {
+        this.self = self;
+    }
 
     void use(PeerCheck next) {
         check = next;
@@ -87,6 +92,11 @@ final class PeerGate implements ServerInterceptor {
         }
 
         private Optional<String> objection(RaftRpcRequestProto header) {
+            // After an address has passed to another member, its sender would count one copy twice.
+            String receiver = header.getReplyId().toStringUtf8();
+            if (!receiver.equals(self.value())) {
+                return Optional.of("the address of " + receiver + " leads to " + self);
+            }
             List<ByteString> stamps =
                     header.getUnknownFields().getField(STAMP_FIELD).getLengthDelimitedList();
             NodeId sender = new NodeId(header.getRequestorId().toStringUtf8());

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.server.AppendStreams;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -53,7 +55,7 @@ public final class RatisServer {
     private final Map<RaftGroupId, HostedGroup<?>> added = new ConcurrentHashMap<>();
 
     private final Set<RaftGroupId> starting = ConcurrentHashMap.newKeySet();
-    private final PeerGate strangers = new PeerGate();
+    private final PeerGate strangers;
     private final GroupUuid uuids;
     private final ClientId admin = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
@@ -62,6 +64,7 @@ public final class RatisServer {
     public RatisServer(RaftHostConfig config, Function<GroupId, StateMachine> machines) {
         this.config = config;
         this.machines = machines;
+        strangers = new PeerGate(config.self());
         uuids = new GroupUuid(config.clusterName());
     }
 
@@ -91,15 +94,18 @@ public final class RatisServer {
         RaftProperties properties = RatisSettings.properties(config);
         RatisSettings.storageDir(properties, config.storageDir().resolve("none"));
         RatisSettings.removedDir(properties, config.storageDir().resolve("removed"));
+        CompletableFuture<RaftServer> ratis = new CompletableFuture<>();
         Parameters parameters = RatisSettings.parameters(
                 config,
-                peers,
-                strangers,
-                new EndedStreams(ended, this::monitor),
-                new LeaderGate((id, message) -> objection(id, message, forks)));
+                List.of(
+                        new LeaderGate((id, message) -> objection(id, message, forks)),
+                        new EndedStreams(ended, this::monitor),
+                        strangers,
+                        peers),
+                responses -> AppendStreams.open(ratis.join(), responses));
         // Each kind of request gets a second attempt on the same connection.
         int timeout = 2 * RaftServerConfigKeys.Rpc.requestTimeout(properties).toIntExact(TimeUnit.SECONDS);
-        ObservedGrpc.checks(parameters, checks, strangers, new SilentPeers(timeout));
+        ObservedGrpc.checks(parameters, checks, strangers, new SilentPeers(timeout), config.tls());
         RaftServer built = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().value()))
                 .setStateMachineRegistry(id -> machines.apply(group(id)))
@@ -107,6 +113,7 @@ public final class RatisServer {
                 .setParameters(parameters)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
+        ratis.complete(built);
         RatisSettings.storageDir(properties, logs());
         try {
             built.start();

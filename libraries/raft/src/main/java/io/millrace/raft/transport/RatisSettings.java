@@ -3,6 +3,7 @@ package io.millrace.raft.transport;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.tls.SessionResumption;
 import io.millrace.raft.RaftHostConfig;
 import io.millrace.raft.RaftTls;
@@ -10,6 +11,8 @@ import io.millrace.raft.RaftTuning;
 import io.millrace.raft.RaftTuning.Durability;
 import io.millrace.raft.RaftTuning.Sizes;
 import io.millrace.raft.RaftTuning.Timeouts;
+import io.millrace.raft.socket.LeaderSockets;
+import io.millrace.raft.socket.SharedPort;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,9 +22,14 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls.BidiStreamingMethod;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
@@ -62,13 +70,26 @@ public final class RatisSettings {
         RaftServerConfigKeys.setRemovedGroupsDir(p, dir.toFile());
     }
 
+    /**
+     * @param gates check each call on both transports; the last one is asked first
+     * @param appends opens Ratis' stream of appends for a socket
+     */
     static Parameters parameters(
-            RaftHostConfig config, PeersOnly peers, PeerGate strangers, EndedStreams appends, LeaderGate gate) {
+            RaftHostConfig config,
+            List<ServerInterceptor> gates,
+            BidiStreamingMethod<AppendEntriesRequestProto, AppendEntriesReplyProto> appends) {
         Parameters parameters = new Parameters();
         RaftTls tls = config.tls();
+        var handler = ServerCalls.asyncBidiStreamingCall(appends);
+        for (ServerInterceptor gate : gates) {
+            var next = handler;
+            handler = (call, headers) -> gate.interceptCall(call, headers, next);
+        }
+        LeaderSockets sockets = new LeaderSockets(
+                handler, tls, maxMessageBytes(config), DaemonThreads.numbered("raft-appends-" + config.self() + "-"));
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
-            // The last one is asked first.
-            builder.intercept(gate).intercept(appends).intercept(strangers).intercept(peers);
+            gates.forEach(builder::intercept);
+            builder.channelFactory(() -> new SharedPort(sockets));
             // The pings keep firewalls from forgetting idle connections, and end those of peers that have vanished.
             builder.keepAliveTime(PING_SECONDS, SECONDS).keepAliveTimeout(2 * PING_SECONDS, SECONDS);
             return aged(builder, tls);
@@ -171,11 +192,17 @@ public final class RatisSettings {
         RaftConfigKeys.Rpc.setType(p, new ObservedGrpc());
         GrpcConfigKeys.Server.setHost(p, config.listenHost());
         GrpcConfigKeys.Server.setPort(p, config.listenPort());
-        int message = config.tuning().sizes().maxCommandBytes() + Sizes.ENVELOPE + (2 << 20);
-        GrpcConfigKeys.setMessageSizeMax(p, SizeInBytes.valueOf(message));
+        // SharedPort needs the event loops of NIO. Ratis makes loops of its own only if a number is set.
+        GrpcConfigKeys.setUseEpoll(p, false);
+        GrpcConfigKeys.Server.setBossGroupSize(p, 1);
+        GrpcConfigKeys.setMessageSizeMax(p, SizeInBytes.valueOf(maxMessageBytes(config)));
         // A megabyte per round trip is 100 MB/s at 10 ms: too little between zones.
         GrpcConfigKeys.setFlowControlWindow(p, SizeInBytes.valueOf(4L << 20));
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(p, 8);
+    }
+
+    private static int maxMessageBytes(RaftHostConfig config) {
+        return config.tuning().sizes().maxCommandBytes() + Sizes.ENVELOPE + (2 << 20);
     }
 
     private static TimeDuration time(Duration duration) {

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the peers whose connections must be replaced.
+ * Finds the peers whose gRPC connections must be replaced.
  *
  * <p>A connection dies without a sign if its peer vanishes or a firewall forgets it. TCP gives up only after a quarter of an hour,
  * and Ratis' timeouts end a request but keep its connection. Pings cannot tell, because earlier versions reject frequent ones. So a
@@ -46,6 +46,10 @@ final class SilentPeers {
 
     SilentPeers(int timeoutRounds) {
         this.timeoutRounds = timeoutRounds;
+    }
+
+    int timeoutRounds() {
+        return timeoutRounds;
     }
 
     void sent(RaftPeerId peer, Kind kind) {

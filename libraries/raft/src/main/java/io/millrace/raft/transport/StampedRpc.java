@@ -1,13 +1,16 @@
 package io.millrace.raft.transport;
 
+import io.millrace.common.net.Endpoint;
+import io.millrace.raft.RaftTls;
 import io.millrace.raft.replica.LeadershipCheck;
 import io.millrace.raft.transport.SilentPeers.Kind;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Executor;
-import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -22,16 +25,24 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.leader.FollowerInfo;
-import org.apache.ratis.server.leader.LeaderState;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Ratis' calls to other servers, with the stamp of the {@link PeerGate} on each request. {@link SilentPeers} hears of them. */
-record StampedRpc(GrpcServicesImpl ratis, PeerGate gate, SilentPeers silent, Map<RaftGroupId, LeadershipCheck> checks)
+/**
+ * Ratis' calls to other servers, with the stamp of the {@link PeerGate} on each request. {@link SilentPeers} hears of them. A leader's
+ * requests go through its {@link EntrySender}s instead.
+ *
+ * @param senders those that have had a socket
+ * @param addresses the first that Ratis was given for each peer, which it keeps
+ */
+record StampedRpc(
+        GrpcServicesImpl ratis,
+        PeerGate gate,
+        SilentPeers silent,
+        Map<RaftGroupId, LeadershipCheck> checks,
+        @Nullable RaftTls tls,
+        Set<EntrySender> senders,
+        Map<RaftPeerId, String> addresses)
         implements GrpcServices {
 
     @Override
@@ -48,6 +59,11 @@ record StampedRpc(GrpcServicesImpl ratis, PeerGate gate, SilentPeers silent, Map
     /** Connects anew to each silent peer, which also looks up its address again. Closing a dead connection takes seconds. */
     void replaceDeadConnections(Executor closing) {
         silent.round().forEach(peer -> closing.execute(() -> ratis.getProxies().resetProxy(peer)));
+        senders.forEach(sender -> sender.round(silent.timeoutRounds()));
+    }
+
+    Endpoint address(RaftPeerId peer) {
+        return Endpoint.parse(Objects.requireNonNull(addresses.get(peer)), Endpoint.GRPC_PORT);
     }
 
     @Override
@@ -97,6 +113,7 @@ record StampedRpc(GrpcServicesImpl ratis, PeerGate gate, SilentPeers silent, Map
 
     @Override
     public void addRaftPeers(Collection<RaftPeer> peers) {
+        peers.forEach(peer -> addresses.putIfAbsent(peer.getId(), peer.getAddress()));
         ratis.addRaftPeers(peers);
     }
 
@@ -108,52 +125,5 @@ record StampedRpc(GrpcServicesImpl ratis, PeerGate gate, SilentPeers silent, Map
     @Override
     public void notifyNotLeader(RaftGroupId group) {
         ratis.notifyNotLeader(group);
-    }
-
-    /** A leader's requests go through streams of their own, and not through the methods above. */
-    static final class Appender extends GrpcLogAppender {
-
-        /** Whether the appender's thread has told the follower to install a checkpoint since its last append. */
-        private boolean notified;
-
-        Appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-            super(division, leader, follower);
-        }
-
-        /** Ratis' constructor already needs this, so it cannot be a field. */
-        private StampedRpc rpc() {
-            return (StampedRpc) getServer().getRaftServer().getServerRpc();
-        }
-
-        @Override
-        public GrpcServicesImpl getServerRpc() {
-            return rpc().ratis();
-        }
-
-        @Override
-        public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
-                throws RaftLogIOException {
-            if (notified) {
-                // Ratis hides the response to a notification, but waits for it without a limit before it comes here.
-                notified = false;
-                rpc().silent().responded(getFollowerId(), Kind.NOTIFICATIONS);
-            }
-            AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
-            return request == null
-                    ? null
-                    : request.toBuilder()
-                            .setServerRequest(rpc().gate().stamped(request.getServerRequest()))
-                            .build();
-        }
-
-        @Override
-        public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex firstAvailable) {
-            notified = true;
-            rpc().silent().sent(getFollowerId(), Kind.NOTIFICATIONS);
-            InstallSnapshotRequestProto request = super.newInstallSnapshotNotificationRequest(firstAvailable);
-            return request.toBuilder()
-                    .setServerRequest(rpc().gate().stamped(request.getServerRequest()))
-                    .build();
-        }
     }
 }
