@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.net.Endpoint;
 import io.millrace.raft.RelayPort;
+import io.millrace.testkit.Await;
 import io.millrace.testkit.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -144,10 +145,7 @@ class SocketsTest {
                 socketEnded.complete(e);
             }
         });
-        while (!leader.wasConnected()) {
-            assertThat(socketEnded).isNotDone();
-            Thread.yield();
-        }
+        Await.until("the socket is connected", leader::wasConnected);
     }
 
     private StreamObserver<AppendEntriesRequestProto> follow(StreamObserver<AppendEntriesReplyProto> caller) {
