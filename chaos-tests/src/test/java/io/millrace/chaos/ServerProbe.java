@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.millrace.common.record.Block;
+import io.millrace.common.record.BlockHeader;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
@@ -166,6 +167,7 @@ public final class ServerProbe implements AutoCloseable {
             GetRecordsResponse page = stub.withDeadlineAfter(60, TimeUnit.SECONDS)
                     .getRecords(GetRecordsRequest.newBuilder()
                             .setShardIterator(iterator)
+                            .setMaxBlockVersion(BlockHeader.SPARSE)
                             .build());
             page.getBlocksList().forEach(slice -> addRecords(page, slice, records));
             iterator = page.getBlocksCount() == 0 ? "" : page.getNextShardIterator();
