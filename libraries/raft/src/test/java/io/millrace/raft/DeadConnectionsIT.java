@@ -57,9 +57,15 @@ class DeadConnectionsIT {
     void entriesFlowAgainAlthoughHeartbeatsNeverStopped() {
         start(STABLE_LEADERS);
         cluster.awaitSockets("on sockets");
+        cluster.write(GROUP, "settled");
+        awaitEverywhere("settled");
+        // The next entry marks the connections to which a leader falls back from its sockets.
+        firewall.reset(ForgetfulFirewall.Connection::isSocket);
+        cluster.write(GROUP, "over gRPC");
+        awaitEverywhere("over gRPC");
+        cluster.awaitSockets("on new sockets");
 
-        // A leader falls back from its sockets to the connections that carried its first entries.
-        assertThat(firewall.forget(connection -> connection.isSocket() || connection.hasCarried("requestVote")))
+        assertThat(firewall.forget(it -> it.hasCarried(it.isSocket() ? "on new sockets" : "over gRPC")))
                 .isGreaterThanOrEqualTo(4);
 
         cluster.write(GROUP, "second");
