@@ -12,6 +12,7 @@ import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
+import io.millrace.common.metadata.Partitioning;
 import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.common.metadata.RunningBackups;
@@ -19,6 +20,9 @@ import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamOptions;
 import io.millrace.common.metadata.StreamStatus;
+import io.millrace.common.metadata.TopicConfigs;
+import io.millrace.common.metadata.TopicInfo;
+import io.millrace.common.metadata.TopicRecords;
 import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.registry.state.RegistryState;
@@ -130,7 +134,11 @@ public final class RestoredMetadata {
                         .setStage(DefinitionStage.DEFINITION_STAGE_DELETING)
                         .build())));
         long version = Math.max(image.version(), later.version()) + 1;
-        MetadataImage restored = MetadataDelta.next(image, version, changes);
+        MetadataImage restored = RestoredOrigins.addTo(
+                MetadataDelta.next(image, version, changes),
+                List.of(
+                        RestoredOrigins.upgraded(image, cut.coordination()),
+                        RestoredOrigins.upgraded(later, laterGroups)));
         return new Restored(new MetadataSnapshot(
                 restored,
                 RestoredLeases.fence(new DeliveryProgress(restored, shardEnds).advance(cut.coordination(), laterGroups))
@@ -186,7 +194,29 @@ public final class RestoredMetadata {
                             .withEncryptionKeyId(latest.encryptionKeyId(), latest.encryptionChanges())
                             .withEncryption(latest.encryption())));
         }
+        if (!now.get().topic().placement().equals(stream.topic().placement())) {
+            changes.add(TopicRecords.topic(stream.uid(), placed(stream, now.get())));
+        }
         return changes;
+    }
+
+    /**
+     * The groups may have keys of writers that the cut does not know. The later placement explains them if it is for the same shards.
+     * Otherwise the first routed write needs a barrier, unless earlier ones had settled the hash.
+     */
+    private static TopicInfo placed(StreamInfo stream, StreamInfo now) {
+        TopicInfo topic = stream.topic();
+        if (now.topic().isFixed()
+                && stream.status() == StreamStatus.ACTIVE
+                && now.nextShardNumber() == stream.nextShardNumber()
+                && now.capacity().mode() == stream.capacity().mode()
+                && now.topic().value(TopicConfigs.KEY_PLACEMENT).equals(topic.value(TopicConfigs.KEY_PLACEMENT))) {
+            return topic.withPartitioning(Partitioning.FIXED)
+                    .withPlacement(now.topic().placement());
+        }
+        return topic.isFixed() && !topic.placement().routed()
+                ? topic.withPlacement(topic.placement().withInherited(true))
+                : topic;
     }
 
     private List<Long> processesOf(StreamInfo stream) {

@@ -4,19 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.hash.KeyHash;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.log.LogPosition;
+import io.millrace.common.metadata.CopyOrigins;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitions;
+import io.millrace.common.metadata.PlacementInfo;
 import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
+import io.millrace.common.metadata.TopicInfo;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.command.MetadataCommands;
@@ -30,14 +34,24 @@ import io.millrace.controller.group.state.LeasePosition;
 import io.millrace.controller.group.state.Prepared;
 import io.millrace.controller.log.command.CommandHandlers;
 import io.millrace.controller.topic.command.TopicCommands;
+import io.millrace.proto.api.v1.CopyKind;
+import io.millrace.proto.api.v1.QueueSpec;
+import io.millrace.proto.api.v1.RecordOriginRequest;
+import io.millrace.proto.api.v1.StreamOrigin;
 import io.millrace.proto.storage.v1.CoordinationRecord;
+import io.millrace.proto.storage.v1.CreateTopicCommand;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.GrowTopicCommand;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MoveDefinitionCommand;
+import io.millrace.proto.storage.v1.PartitioningRule;
+import io.millrace.proto.storage.v1.PlacementClaim;
 import io.millrace.proto.storage.v1.PutDefinitionCommand;
+import io.millrace.proto.storage.v1.QueueCommand;
+import io.millrace.proto.storage.v1.SetPartitioningCommand;
 import io.millrace.proto.storage.v1.TopicCommand;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +94,112 @@ class RestoredMetadataTest {
                 .as("no number is given out twice")
                 .isEqualTo(world.image().cluster().nextUid());
         assertThat(restored.version()).isGreaterThan(world.image().version());
+    }
+
+    @Test
+    void aCopyKeepsTheOriginsThatItGotDuringTheBackup() {
+        world.stream("later", 1);
+        world.accept(MetadataCommands.putPolicy("later", "", "{}"));
+        world.accept(deadLetters("orders", "clicks"));
+        world.accept(deadLetters("later", "clicks"));
+
+        assertThat(origins(restore(world.image(), Map.of()).image(), "clicks")).containsExactly("orders", "later{}");
+    }
+
+    @Test
+    void aCopyKeepsTheRulesAndTheOriginsOfAStreamThatWasPurgedDuringTheBackup() {
+        world.stream("failed", 1);
+        world.accept(MetadataCommands.putPolicy("failed", "", "{}"));
+        world.accept(deadLetters("orders", "failed"));
+        world.accept(deadLetters("failed", "clicks"));
+        world.accept(deadLetters("clicks", "failed"));
+        MetadataImage before = world.image();
+
+        world.accept(MetadataCommands.deleteStream("failed", false));
+        assertThat(origins(between(before, world.image()), "clicks")).containsExactly("failed{}", "orders");
+
+        world.accept(MetadataCommands.streamDropped(world.process("failed").id()));
+        assertThat(origins(between(before, world.image()), "clicks")).containsExactly("failed{}", "orders");
+    }
+
+    @Test
+    void aBackupFromBeforeOriginsGetsThoseOfAnUpgrade() {
+        World old = World.withGroups(FeatureLevels.COPY_ORIGINS - 1);
+        old.accept(queue("dead", QueueSpec.newBuilder()));
+        old.accept(queue("jobs", QueueSpec.newBuilder().setDeadLetterQueue("dead")));
+
+        assertThat(origins(started(snapshot(old.image(), 40), "id", 5_000), "queue.dead"))
+                .containsExactly("queue.jobs");
+    }
+
+    @Test
+    void aTopicGetsThePlacementOfTheKeysThatWereWrittenDuringTheBackup() {
+        world.accept(TopicCommands.entry(TopicCommand.newBuilder()
+                .setCreate(CreateTopicCommand.newBuilder().setName("topic").setPartitionCount(2))));
+        world.accept(MetadataCommands.streamOpened(world.process("topic").id()));
+        world.accept(kafkaKeys("topic", KeyHash.JAVA, KeyHash.CRC32));
+        MetadataImage before = world.image();
+        world.accept(kafkaKeys("topic", KeyHash.CRC32));
+        world.accept(TopicCommands.entry(TopicCommand.newBuilder()
+                .setSetPartitioning(SetPartitioningCommand.newBuilder()
+                        .setName("orders")
+                        .setPartitioning(PartitioningRule.PARTITIONING_RULE_FIXED))));
+        world.accept(kafkaKeys("orders", KeyHash.CRC32));
+
+        for (String name : List.of("topic", "orders")) {
+            TopicInfo topic =
+                    between(before, world.image()).stream(name).orElseThrow().topic();
+            assertThat(topic.placement().hash()).isEqualTo(KeyHash.CRC32);
+            assertThat(topic.isFixed()).isTrue();
+        }
+
+        // The shards behind a barrier are not restored, and no copy of the metadata tells the hash before it.
+        world.barrier("topic", KeyHash.FNV1A).finish("topic", shard -> 1);
+        PlacementInfo unknown =
+                before.stream("topic").orElseThrow().topic().placement().withInherited(true);
+        assertThat(between(before, world.image()).stream("topic")
+                        .map(it -> it.topic().placement()))
+                .contains(unknown);
+    }
+
+    private MetadataEntry kafkaKeys(String stream, KeyHash... fits) {
+        return TopicCommands.entry(TopicCommand.newBuilder()
+                .setClaimPlacement(PlacementClaim.newBuilder()
+                        .setStreamUid(world.stream(stream).uid())
+                        .setPartitionCount(2)
+                        .addAllFits(Arrays.stream(fits).map(KeyHash::message).toList())));
+    }
+
+    private static MetadataEntry deadLetters(String origin, String copy) {
+        return MetadataEntry.newBuilder()
+                .setRecordOrigin(RecordOriginRequest.newBuilder()
+                        .setStreamName(copy)
+                        .setKind(CopyKind.COPY_KIND_GROUP_DEAD_LETTERS)
+                        .setOriginName(origin))
+                .build();
+    }
+
+    private static MetadataEntry queue(String name, QueueSpec.Builder spec) {
+        return MetadataEntry.newBuilder()
+                .setQueue(QueueCommand.newBuilder()
+                        .setName(name)
+                        .setId(name)
+                        .setCreate(spec.build().toByteString()))
+                .build();
+    }
+
+    /** Returns the name of each origin, followed by the policy that the copy keeps of it. */
+    private static List<String> origins(MetadataImage image, String copy) {
+        List<StreamOrigin> origins = CopyOrigins.stored(image.stream(copy).orElseThrow());
+        return origins.stream()
+                .map(origin -> origin.getStreamName() + origin.getKept().getResourcePolicy())
+                .toList();
+    }
+
+    private static MetadataImage between(MetadataImage before, MetadataImage after) {
+        return RestoredMetadata.read(snapshot(before, 40), snapshot(after, 60))
+                .as("another", Map.of(), 1_000, Map.of())
+                .image();
     }
 
     @Test
