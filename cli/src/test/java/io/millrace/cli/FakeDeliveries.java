@@ -12,6 +12,7 @@ import io.millrace.client.RemoteDestination;
 import io.millrace.client.RetriedErrors;
 import io.millrace.client.RetryDescription;
 import io.millrace.client.SearchDestination;
+import io.millrace.client.TableDescription;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import java.time.Instant;
@@ -175,6 +176,16 @@ public final class FakeDeliveries implements DeliveryClient {
                 errors.stream().mapToLong(RetriedErrors::left).sum(),
                 errors.isEmpty() ? "" : errors.getLast().reason(),
                 ""));
+    }
+
+    @Override
+    public Optional<RetryDescription> stopRetry(String name) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<TableDescription> describeTable(String name) {
+        return Optional.empty();
     }
 
     /** Gets the name of each delivery whose errors are counted. */

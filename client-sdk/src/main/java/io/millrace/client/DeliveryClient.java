@@ -52,9 +52,7 @@ public interface DeliveryClient {
      * @return its state, or empty if the delivery has no such table, or no server has reported on it lately
      * @throws MillraceException with RESOURCE_NOT_FOUND if no delivery has that name
      */
-    default Optional<TableDescription> describeTable(String name) {
-        return Optional.empty();
-    }
+    Optional<TableDescription> describeTable(String name);
 
     /**
      * Changes where and how a delivery writes. The change takes effect with the next object.
@@ -169,9 +167,7 @@ public interface DeliveryClient {
      * @return the new retry, or the one that is already running
      * @throws MillraceException with RESOURCE_IN_USE until an upgrade from 0.2.0 is finalized
      */
-    default RetryDescription startRetry(String name) {
-        throw new UnsupportedOperationException("startRetry");
-    }
+    RetryDescription startRetry(String name);
 
     /**
      * Describes a retry of a delivery's error output.
@@ -181,9 +177,7 @@ public interface DeliveryClient {
      * @return the retry, or empty if no ID is given and the servers remember none
      * @throws MillraceException with UNAVAILABLE while a server that may be running it does not respond
      */
-    default Optional<RetryDescription> describeRetry(String name, String id) {
-        return Optional.empty();
-    }
+    Optional<RetryDescription> describeRetry(String name, String id);
 
     /**
      * Makes the running retry of a delivery end after its current object.
@@ -191,9 +185,7 @@ public interface DeliveryClient {
      * @param name the name of the delivery
      * @return that retry, or else the latest one that the servers remember
      */
-    default Optional<RetryDescription> stopRetry(String name) {
-        return Optional.empty();
-    }
+    Optional<RetryDescription> stopRetry(String name);
 
     /**
      * Counts the undelivered records in the error output of a delivery, which a server reads from the bucket.
@@ -203,7 +195,5 @@ public interface DeliveryClient {
      * @throws MillraceException with UNAVAILABLE if the bucket cannot be read, or UNSUPPORTED if the server does not have the
      *     {@code delivery} role
      */
-    default Optional<FailedRecords> countErrors(String name) {
-        return Optional.empty();
-    }
+    Optional<FailedRecords> countErrors(String name);
 }
