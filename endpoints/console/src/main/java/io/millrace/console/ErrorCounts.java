@@ -76,14 +76,27 @@ final class ErrorCounts {
                 .anyMatch(last -> last == null || time.monotonicNanos() - last.countedNanos() > LIFETIME.toNanos());
     }
 
+    /** Counts that end at once are taken in a loop, because thousands of nested callbacks would overflow the stack. */
     private void countNext() {
-        Map.Entry<String, String> next = due.firstEntry();
-        long begunNanos = time.monotonicNanos();
-        var unused = lister.apply(next.getValue())
-                .whenComplete((listing, failure) -> counted(next.getKey(), begunNanos, listing));
+        while (!due.isEmpty()) {
+            Map.Entry<String, String> next = due.firstEntry();
+            long begunNanos = time.monotonicNanos();
+            CompletableFuture<ListErrorsResponse> count =
+                    CompletableFuture.completedFuture(next.getValue()).thenCompose(lister);
+            if (!count.isDone()) {
+                var unused = count.whenComplete((listing, failure) -> {
+                    synchronized (this) {
+                        counted(next.getKey(), begunNanos, listing);
+                        countNext();
+                    }
+                });
+                return;
+            }
+            counted(next.getKey(), begunNanos, count.isCompletedExceptionally() ? null : count.join());
+        }
     }
 
-    private synchronized void counted(String id, long begunNanos, @Nullable ListErrorsResponse listing) {
+    private void counted(String id, long begunNanos, @Nullable ListErrorsResponse listing) {
         long now = time.monotonicNanos();
         known.remove(id);
         if (known.size() >= MAX_DELIVERIES) {
@@ -96,8 +109,5 @@ final class ErrorCounts {
                         now,
                         Math.clamp(REST * (now - begunNanos), SHORTEST_REST.toNanos(), LONGEST_REST.toNanos())));
         due.remove(id);
-        if (!due.isEmpty()) {
-            countNext();
-        }
     }
 }

@@ -50,6 +50,28 @@ class ErrorCountsTest {
     }
 
     @Test
+    void listersThatThrowDoNotStopTheCounting() {
+        CompletableFuture<ListErrorsResponse> first = new CompletableFuture<>();
+        ErrorCounts failing = new ErrorCounts(
+                name -> switch (name) {
+                    case "first" -> first;
+                    case "lake" -> CompletableFuture.completedFuture(ListErrorsResponse.getDefaultInstance());
+                    default -> throw new IllegalStateException("down");
+                },
+                env.time());
+        assertThat(failing.of(Delivery.newBuilder().setName("first").build())).isEmpty();
+        for (int i = 0; i < 9000; i++) {
+            assertThat(failing.of(Delivery.newBuilder().setId("down-" + i).build()))
+                    .isEmpty();
+        }
+        assertThat(failing.of(LAKE)).isEmpty();
+
+        first.complete(ListErrorsResponse.getDefaultInstance());
+
+        assertThat(failing.of(LAKE)).contains(new Count(0, false));
+    }
+
+    @Test
     void noRecordInAPartOfTheOutputProvesNothing() {
         assertThat(new Count(0, true).isConclusive()).isFalse();
         assertThat(List.of(new Count(0, false), new Count(1, true))).allMatch(Count::isConclusive);
