@@ -276,9 +276,11 @@ final class TableWriter implements DeliveryMemory.Holder {
     }
 
     private void cleanUp() {
-        compactor.wake();
         try {
-            sink.deleteOrphans();
+            if (isTableWhole()) {
+                compactor.wake();
+                sink.deleteOrphans();
+            }
         } catch (RuntimeException e) {
             LOG.warn("The unused files of {} cannot be deleted now: {}", sink, Reasons.of(e));
         } finally {
@@ -286,6 +288,21 @@ final class TableWriter implements DeliveryMemory.Holder {
                 cleanUpAfter(CLEANUP_INTERVAL);
             }
         }
+    }
+
+    /**
+     * Throws while the table lacks commits. A merge would let the cleanup delete their files, which the
+     * user needs to restore a later state of the catalog. Returns false on a server without shards, which cannot know.
+     */
+    private boolean isTableWhole() {
+        List<Shard> held;
+        synchronized (lock) {
+            held = List.copyOf(shards);
+        }
+        for (Shard shard : held) {
+            var unused = shard.lease.continuity().required();
+        }
+        return !held.isEmpty();
     }
 
     Optional<TableReport> report() {

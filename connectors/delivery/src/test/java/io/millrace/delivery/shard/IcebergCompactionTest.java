@@ -2,6 +2,7 @@ package io.millrace.delivery.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.delivery.destination.TableException;
 import io.millrace.objectstore.ObjectStoreException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.expressions.Expressions;
 import org.apache.parquet.example.data.Group;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,29 @@ class IcebergCompactionTest {
         assertThat(it.lake.files(Expressions.greaterThan("id", 9))).isEmpty();
         assertThat(it.writer.report().orElseThrow().getDataFiles()).isEqualTo(10);
         assertThat(it.server.parts().memory().held()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theFilesOfLostCommitsStayWhileTheDeliveryAsksForALaterState(boolean hasShardMoved) {
+        LakeDelivery it = appending(2);
+        deliverFiles(it, 0, 3);
+        TableMetadata earlier = it.lake.metadata();
+        deliverFiles(it, 3, 4);
+        TableMetadata later = it.lake.metadata();
+        it.lake.goBackTo(earlier);
+        assertThat(it.lake.rows()).hasSize(6);
+        it.continuity = () -> {
+            throw new TableException("the table has lost what retry-errors has delivered");
+        };
+        if (hasShardMoved) {
+            it.shard.abandon();
+        }
+
+        it.environment.runFor(Duration.ofHours(5));
+        it.lake.goBackTo(later);
+
+        assertThat(it.lake.rows()).hasSize(8);
     }
 
     @Test

@@ -24,6 +24,7 @@ final class LakeDelivery {
     final ShardOutput shard;
     Runnable beforeWrite = () -> {};
     boolean allowsCompaction = true;
+    Continuity continuity = Continuity.UNCHECKED;
     private long offset;
 
     LakeDelivery(TestLake lake, int formatVersion) {
@@ -41,6 +42,11 @@ final class LakeDelivery {
 
             @Override
             public void checkpoint(ConsumerRecord last) {}
+
+            @Override
+            public Continuity continuity() {
+                return continuity;
+            }
         });
         environment.runFor(Duration.ofMillis(1));
     }
