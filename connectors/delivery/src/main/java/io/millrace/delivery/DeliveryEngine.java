@@ -479,7 +479,12 @@ public final class DeliveryEngine implements AutoCloseable {
                         new MillraceException(ErrorCode.RESOURCE_NOT_FOUND, "There is no delivery with this name."));
         try {
             Target target = target(delivery);
-            return ErrorListing.of(places.sink(target.route().bucket()), target, source(delivery));
+            ErrorSource source = source(delivery);
+            return ErrorListing.of(
+                    places.sink(target.route().bucket()),
+                    target,
+                    source,
+                    cluster.erasures().safeguards(target, source.stream()));
         } catch (RuntimeException e) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "The error output cannot be read: " + reason(e), e);
         }

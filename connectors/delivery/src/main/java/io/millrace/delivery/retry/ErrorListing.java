@@ -10,15 +10,18 @@ import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.name.ReceiptNames;
 import io.millrace.delivery.shard.FailedLoads;
 import io.millrace.delivery.shard.RetriedRange;
+import io.millrace.delivery.shard.Safeguards;
 import io.millrace.delivery.shard.StagedRange;
 import io.millrace.delivery.shard.Target;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.proto.api.v1.DeliveryError;
 import io.millrace.proto.api.v1.ListErrorsResponse;
+import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -63,9 +66,10 @@ public final class ErrorListing {
      * Lists the errors.
      *
      * @param store the bucket of the target's route
+     * @param safeguards knows the erased records, which are left out before the erasure has come to their objects
      * @throws io.millrace.objectstore.ObjectStoreException if the store is unavailable
      */
-    public static ListErrorsResponse of(ObjectStore store, Target target, ErrorSource source) {
+    public static ListErrorsResponse of(ObjectStore store, Target target, ErrorSource source, Safeguards safeguards) {
         TreeSet<String> objects = new TreeSet<>();
         Map<String, Boolean> isDone = new HashMap<>();
         boolean incomplete = false;
@@ -93,7 +97,7 @@ public final class ErrorListing {
                 .toList()) {
             Optional<RetryReceipt> receipt =
                     isDone.containsKey(object) ? new RetryLease(store, "", object).read(MAX_BYTES) : Optional.empty();
-            if (errors.addAll(errors(store, target, source, object, receipt, listing))) {
+            if (errors.addAll(errors(store, target, source, safeguards, object, receipt, listing))) {
                 objects.add(object);
             }
         }
@@ -141,6 +145,7 @@ public final class ErrorListing {
             ObjectStore store,
             Target target,
             ErrorSource source,
+            Safeguards safeguards,
             String object,
             Optional<RetryReceipt> receipt,
             ListErrorsResponse.Builder listing) {
@@ -159,10 +164,14 @@ public final class ErrorListing {
             listing.setMoreRecords(true);
         }
         boolean isForeign = false;
-        Iterator<JsonNode> entries = receipt.map(it -> open(text.lines(), it, source))
+        ObjectBytes open = new ObjectBytes();
+        receipt.map(it -> open(text.lines(), it, source))
                 .orElseGet(text::lines)
-                .flatMap(line -> entry(line).stream())
-                .iterator();
+                .forEach(line -> open.write((line + "\n").getBytes(StandardCharsets.UTF_8)));
+        ObjectBytes rest = ErrorEraser.withoutErased(open, Compression.NONE, safeguards);
+        boolean isAllErased = open.length() > 0 && rest.length() == 0;
+        Iterator<JsonNode> entries =
+                lines(rest).flatMap(line -> entry(line).stream()).iterator();
         while (entries.hasNext()) {
             JsonNode entry = entries.next();
             if (source.isForeign(entry)) {
@@ -187,7 +196,9 @@ public final class ErrorListing {
             errors.add(notice(object, RetriedRange.INTERRUPTED));
         } else if (errors.isEmpty() && isForeign) {
             listing.setForeignObjectCount(listing.getForeignObjectCount() + 1);
-        } else if (errors.isEmpty() && receipt.filter(RetryReceipt::isDone).isEmpty()) {
+        } else if (errors.isEmpty()
+                && !isAllErased
+                && receipt.filter(RetryReceipt::isDone).isEmpty()) {
             listing.setMoreRecords(true);
             errors.add(notice(object, "The object does not begin with a readable error of this delivery."));
         }
@@ -202,8 +213,11 @@ public final class ErrorListing {
     private static Stream<String> open(Stream<String> lines, RetryReceipt receipt, ErrorSource source) {
         return Stream.concat(
                 lines.filter(line -> !isCovered(line, receipt, source)),
-                receipt.lines().stream()
-                        .flatMap(it -> new String(it.read(0, (int) it.length()), StandardCharsets.UTF_8).lines()));
+                receipt.lines().stream().flatMap(ErrorListing::lines));
+    }
+
+    private static Stream<String> lines(ObjectBytes text) {
+        return new BufferedReader(new InputStreamReader(text.open(), StandardCharsets.UTF_8)).lines();
     }
 
     private static boolean isCovered(String line, RetryReceipt receipt, ErrorSource source) {

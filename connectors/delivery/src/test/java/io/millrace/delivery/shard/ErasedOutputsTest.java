@@ -30,7 +30,9 @@ import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectSweep;
+import io.millrace.proto.api.v1.DeliveryError;
 import io.millrace.proto.api.v1.Erasure;
+import io.millrace.proto.api.v1.ListErrorsResponse;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.workers.http.EndpointException.Kind;
 import java.io.IOException;
@@ -156,6 +158,40 @@ class ErasedOutputsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    void aListingBeforeTheSweepOmitsTheErasedRecords(boolean hasReceipt) {
+        add("record %d", GONE);
+        Target target = TestShard.target(Compression.GZIP);
+        deliver(target);
+        if (hasReceipt) {
+            retry(target);
+        }
+
+        enter(GONE, Fate.UNKNOWN);
+
+        ListErrorsResponse listing = ErrorListing.of(shard.store, target, new ErrorSource("s", 0), shard.safeguards);
+        assertThat(listing.getErrorsList())
+                .extracting(DeliveryError::getPartitionKey)
+                .containsExactlyInAnyOrder("key", "key", "key", "gone");
+        assertThat(listing.getRecordCount()).isEqualTo(4);
+    }
+
+    @Test
+    void aFileWithOnlyErasedRecordsShowsNoError() {
+        add("record %d", GONE);
+        shard.records.removeIf(record -> record.sequenceNumber().offset() != 1);
+        Target target = TestShard.target(Compression.GZIP);
+        deliver(target);
+        assertThat(shard.store.objects).hasSize(1);
+
+        enter(GONE, Fate.UNKNOWN);
+
+        assertThat(ErrorListing.of(shard.store, target, new ErrorSource("s", 0), shard.safeguards))
+                .returns(0, ListErrorsResponse::getErrorsCount)
+                .returns(false, ListErrorsResponse::getMoreRecords);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     void aRetryBeforeTheSweepSkipsTheErasedRecord(boolean hasReceipt) {
         add("record %d", GONE);
         deliver(TestShard.target(Compression.GZIP));
@@ -258,7 +294,8 @@ class ErasedOutputsTest {
 
         assertThat(shard.store.objects).hasSize(1);
         assertThat(storedBytes()).doesNotContainIgnoringCase("readable").doesNotContain("\"n\"");
-        assertThat(ErrorListing.of(shard.store, target, new ErrorSource("s", 0)).getObjectCount())
+        assertThat(ErrorListing.of(shard.store, target, new ErrorSource("s", 0), shard.safeguards)
+                        .getObjectCount())
                 .isZero();
         assertThat(erase(target)).singleElement().asString().contains("Resume its delivery");
 

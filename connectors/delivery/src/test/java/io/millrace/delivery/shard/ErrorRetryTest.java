@@ -118,12 +118,14 @@ class ErrorRetryTest {
     @Test
     void errorsAreListedWithoutBeingChanged() {
         Target target = TestShard.target(Compression.GZIP);
-        assertThat(ErrorListing.of(shard.store, target, new ErrorSource("s", 0)).getErrorsList())
+        assertThat(ErrorListing.of(shard.store, target, new ErrorSource("s", 0), shard.safeguards)
+                        .getErrorsList())
                 .isEmpty();
         shard.records.set(2, TestShard.record(0, 2, "two"));
         deliver(target);
 
-        assertThat(ErrorListing.of(shard.store, target, new ErrorSource("s", 0)).getErrorsList())
+        assertThat(ErrorListing.of(shard.store, target, new ErrorSource("s", 0), shard.safeguards)
+                        .getErrorsList())
                 .singleElement()
                 .satisfies(error -> {
                     assertThat(error.getMessage()).startsWith("the payload is not JSON");
@@ -144,7 +146,7 @@ class ErrorRetryTest {
                 ObjectStore.Traits.NONE);
         Target later = TestShard.target(Compression.NONE);
 
-        assertThat(ErrorListing.of(shard.store, later, new ErrorSource("s", 0)))
+        assertThat(ErrorListing.of(shard.store, later, new ErrorSource("s", 0), shard.safeguards))
                 .returns(0, ListErrorsResponse::getErrorsCount)
                 .returns(0L, ListErrorsResponse::getRecordCount)
                 .returns(1, ListErrorsResponse::getForeignObjectCount);
@@ -183,7 +185,8 @@ class ErrorRetryTest {
     }
 
     private static List<DeliveryError> listed(TestShard from, Target target) {
-        return ErrorListing.of(from.store, target, new ErrorSource("s", 0)).getErrorsList();
+        return ErrorListing.of(from.store, target, new ErrorSource("s", 0), from.safeguards)
+                .getErrorsList();
     }
 
     @Test
@@ -214,7 +217,7 @@ class ErrorRetryTest {
         assertThat(failed.retry(environment, TRANSFORMED, Steps.NONE).next("s", ""))
                 .isEmpty();
         assertThat(failed.store.lines("data/")).hasSize(2);
-        assertThat(ErrorListing.of(failed.store, TRANSFORMED, new ErrorSource("s", 0)))
+        assertThat(ErrorListing.of(failed.store, TRANSFORMED, new ErrorSource("s", 0), failed.safeguards))
                 .isEqualTo(ListErrorsResponse.newBuilder().setRecordCount(0).build());
     }
 

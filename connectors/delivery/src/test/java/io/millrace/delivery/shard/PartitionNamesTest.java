@@ -219,7 +219,8 @@ class PartitionNamesTest {
         assertThat(directory.resolve("archive/data/a/2026")).isNotEmptyDirectory();
         assertThat(shard.retry(environment, target, Steps.NONE).next("s", "").orElseThrow())
                 .returns(1L, ErrorRetry.Outcome::left);
-        assertThat(ErrorListing.of(shard.sink, target, new ErrorSource("s", 0)).getErrorsList())
+        assertThat(ErrorListing.of(shard.sink, target, new ErrorSource("s", 0), shard.safeguards)
+                        .getErrorsList())
                 .hasSize(1);
     }
 

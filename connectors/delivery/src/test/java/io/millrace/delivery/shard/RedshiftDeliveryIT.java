@@ -331,7 +331,7 @@ class RedshiftDeliveryIT {
         deliver(Steps.NONE);
         assertThat(rows()).isEqualTo("6");
         assertThat(shard.count("millrace_delivery_failed_records_total")).isEqualTo(4);
-        assertThat(ErrorListing.of(shard.store, target(), new ErrorSource("s", 0))
+        assertThat(ErrorListing.of(shard.store, target(), new ErrorSource("s", 0), shard.safeguards)
                         .getErrors(0)
                         .getMessage())
                 .contains("stl_load_errors");
@@ -344,7 +344,7 @@ class RedshiftDeliveryIT {
         assertThat(shard.store.lines(PREFIX + "errors/")).isEmpty();
 
         shard.store.objects.putAll(before); // A frozen holder writes its report late.
-        assertThat(ErrorListing.of(shard.store, target(), new ErrorSource("s", 0))
+        assertThat(ErrorListing.of(shard.store, target(), new ErrorSource("s", 0), shard.safeguards)
                         .getObjectCount())
                 .isZero();
     }

@@ -65,7 +65,8 @@ final class RetryRuns {
             return;
         }
         ErrorSource source = new ErrorSource("s", world.cluster.createdMillis());
-        for (DeliveryError error : ErrorListing.of(world.bucket.sink("lake"), world.target(), source)
+        for (DeliveryError error : ErrorListing.of(
+                        world.bucket.sink("lake"), world.target(), source, new TestSafeguards())
                 .getErrorsList()) {
             if (finished.contains(error.getObject())) {
                 world.run.violate(Violation.IN_BOTH_OUTPUTS, "a finished file is listed with " + error);
