@@ -10,9 +10,11 @@ import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.PayloadFormat;
+import io.millrace.delivery.name.ReceiptNames;
 import io.millrace.delivery.shard.DeliveryParts;
 import io.millrace.delivery.shard.FailedLoads;
 import io.millrace.delivery.shard.RetryCommits;
+import io.millrace.delivery.shard.StagedRange;
 import io.millrace.delivery.shard.Target;
 import io.millrace.workers.http.EndpointException;
 import java.io.IOException;
@@ -118,7 +120,16 @@ public final class ErrorRetry {
 
     private Optional<Outcome> retry(ErrorFile file) {
         RetryLease lease = lease(file.name());
-        long open = file.countOpen(lease.read().orElseGet(RetryReceipt::none));
+        RetryReceipt receipt = lease.read().orElseGet(RetryReceipt::none);
+        long open = file.countOpen(receipt);
+        if (!receipt.staged().stream().allMatch(this::canPublish)) {
+            return Optional.of(new Outcome(
+                    file.name(),
+                    0,
+                    open,
+                    "an earlier delivery of this name has begun to retry it to another kind of destination; delete the"
+                            + " objects in " + ReceiptNames.folder(file.name()) + " to retry all its records"));
+        }
         Optional<Outcome> outcome = Optional.empty();
         if (open > 0) {
             outcome = Optional.of(
@@ -130,6 +141,16 @@ public final class ErrorRetry {
             var unused = parts.store().deleteUnlessLocked(file.name());
         }
         return outcome;
+    }
+
+    /** A request needs a recipient, a load a warehouse, and plain files a delivery to a bucket. */
+    private boolean canPublish(StagedRange range) {
+        Output output = parts.target().output();
+        if (range.lines().length() > 0) {
+            return output.recipient().isPresent();
+        }
+        boolean isLoad = !range.id().isEmpty();
+        return table.isEmpty() && output.recipient().isEmpty() && isLoad == (output instanceof Output.Staged);
     }
 
     private RetryLease lease(String file) {

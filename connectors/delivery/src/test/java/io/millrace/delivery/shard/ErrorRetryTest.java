@@ -262,6 +262,48 @@ class ErrorRetryTest {
         assertThat(listed(failed, TRANSFORMED)).isEmpty();
     }
 
+    private void rejectOnlyRecord() {
+        shard.records.clear();
+        shard.records.add(TestShard.record(0, 2, "two"));
+        deliver(TestShard.target(Compression.NONE));
+    }
+
+    @Test
+    void aLaterDeliveryOfAnotherKindKeepsTheRequestThatARetryHasStaged() {
+        rejectOnlyRecord();
+        shard.endpoint.refuses = Optional.of(Kind.REFUSED);
+        Outcome failed = shard.retry(environment, TestShard.endpointTarget(Duration.ZERO), Steps.NONE)
+                .next("s", "")
+                .orElseThrow();
+        assertThat(failed.reason()).contains("refuses");
+
+        ErrorRetry later = shard.retry(environment, as(RecordFormat.BYTES), Steps.NONE);
+        Outcome refused = later.next("s", "").orElseThrow();
+
+        assertThat(refused).returns(0L, Outcome::delivered).returns(1L, Outcome::left);
+        String receipts = ReceiptNames.folder(refused.object());
+        assertThat(refused.reason()).contains("another kind of destination", receipts);
+        shard.store.list(receipts, "", 10).forEach(shard.store::delete);
+        assertThat(later.next("s", "").orElseThrow().delivered()).isOne();
+        assertThat(shard.store.lines("data/")).contains("two");
+    }
+
+    @Test
+    void aLaterDeliveryOfAnotherKindKeepsTheFilesThatARetryHasStaged() {
+        rejectOnlyRecord();
+        shard.store.refuses = key -> key.startsWith("data/");
+        assertThatThrownBy(() -> shard.retry(environment, as(RecordFormat.BYTES), Steps.NONE)
+                        .next("s", ""))
+                .hasMessageContaining("invalid");
+
+        Outcome refused = shard.retry(environment, TestShard.endpointTarget(Duration.ZERO), Steps.NONE)
+                .next("s", "")
+                .orElseThrow();
+
+        assertThat(refused.left()).isOne();
+        assertThat(refused.reason()).contains("another kind of destination");
+    }
+
     /** It has staged a file with the first record, and may have written it. */
     @Test
     void aRetryOfAnEarlierVersionIsCompleted() {
