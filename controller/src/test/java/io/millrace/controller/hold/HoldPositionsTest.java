@@ -61,6 +61,14 @@ class HoldPositionsTest {
     }
 
     @Test
+    void recordsBeyondTheMaximumAgeAreHeldForAFailureDestination() {
+        spec.getStartBuilder().setType(StartType.TRIM_HORIZON);
+        spec.setMaxAgeSeconds(60).getOnFailureBuilder().setStreamName("failed");
+
+        assertThat(holds()).containsExactly("0 0 0", "1 0 0", "2 0 0");
+    }
+
+    @Test
     void aQueueHoldsTheShardsThatItsLeaderHasNotReportedOn() {
         QueueHolders.Holds holds = new QueueHolders.Holds(List.of(), Optional.of("dead-letters.q"));
         StreamInfo stream = world.image().stream("s").orElseThrow();

@@ -118,8 +118,12 @@ public final class Functions {
         return spec(function).getQueueName();
     }
 
-    /** Returns the age beyond which a function skips records, or 0 if it has none or the definition is of another kind. */
+    /**
+     * Returns the age beyond which a function needs no record, or 0 if it has none or the definition is of another kind. A function with a
+     * failure destination still has to write its old records there.
+     */
     public static long maxAgeMillis(DefinitionState definition) {
-        return definition.getKind().equals(KIND) ? spec(definition).getMaxAgeSeconds() * 1000L : 0;
+        FunctionSpec spec = definition.getKind().equals(KIND) ? spec(definition) : FunctionSpec.getDefaultInstance();
+        return spec.hasOnFailure() ? 0 : spec.getMaxAgeSeconds() * 1000L;
     }
 }
