@@ -229,7 +229,8 @@ public final class RetentionTask {
 
     /**
      * A closed shard is kept until its retention period ends even if it never held a record, because readers that
-     * follow the lineage need it for as long as its parents have records.
+     * follow the lineage need it for as long as its parents have records. A hold can keep those for longer, so it also
+     * waits until they are gone.
      */
     private boolean isDrained(ShardView shard, StreamInfo stream) {
         return shard.sealed()
@@ -237,6 +238,8 @@ public final class RetentionTask {
                 && context.catalog()
                         .shard(stream, shard.uid())
                         .filter(info -> !info.isOpen())
+                        .filter(info -> info.parents().stream()
+                                .allMatch(parent -> stream.shard(parent).isEmpty()))
                         .filter(info -> info.closedMillis() + retentionMillis(stream)
                                 < time().clusterTime().expiryMillis())
                         .isPresent();

@@ -341,6 +341,45 @@ class RetentionTest {
     }
 
     @Test
+    void anEmptyShardStaysBetweenAParentThatAQueueHoldsAndItsChild() {
+        long closed = env.time().wallMillis();
+        ShardInfo between = Samples.child(2, HashKeyRange.ALL, LOW, HIGH);
+        ShardInfo last = Samples.child(3, HashKeyRange.ALL, between);
+        append(LOW);
+        replica.apply(Samples.reshard(List.of(LOW, HIGH), List.of(between)));
+        replica.apply(Samples.reshard(List.of(between), List.of(last)));
+        cluster.learn(
+                Samples.record(LOW.closed(closed)),
+                Samples.record(HIGH.closed(closed)),
+                Samples.record(between.closed(closed)),
+                Samples.record(last),
+                MetadataRecords.definition(DefinitionState.newBuilder()
+                        .setKind("queue")
+                        .setName("q")
+                        .setStreamName(Samples.STREAM)
+                        .build()));
+        holds = request -> CompletableFuture.completedFuture(ExchangeHoldsResponse.newBuilder()
+                .addHolders(HolderPositions.newBuilder()
+                        .setHolder("function.f")
+                        .setThroughQueue(true)
+                        .addShards(at(LOW))
+                        .addShards(at(between)))
+                .build());
+        env.advance(DAY.plusMillis(1));
+
+        task.run();
+        assertThat(view(LOW).offsets().retained()).isOne();
+        assertThat(drained).containsExactly(HIGH.uid());
+
+        drained.clear();
+        cluster.learn(
+                MetadataRecords.shardGone(Samples.STREAM_UID, LOW.id()),
+                MetadataRecords.shardGone(Samples.STREAM_UID, HIGH.id()));
+        task.run();
+        assertThat(drained).containsExactly(between.uid());
+    }
+
+    @Test
     void writesAreRejectedForWhatAnotherNodeHoldsOnItsDisk() {
         hold();
         for (boolean onDisk : List.of(false, true)) {
