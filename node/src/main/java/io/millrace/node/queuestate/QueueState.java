@@ -91,7 +91,7 @@ final class QueueState {
      * Applies any step except a send or a drop.
      *
      * @param probationMillis how far the time has recently jumped ahead
-     * @param marks whether the queue remembers its last restored dead letter
+     * @param marks whether the queue remembers its last restored dead letter, and its moves beyond its retention
      */
     StepResult apply(QueueStep step, long now, long probationMillis, boolean marks) {
         return flushed(
@@ -101,7 +101,7 @@ final class QueueState {
                     case SETTLE -> settle(step.getSettle(), now, marks);
                     case RESTORE -> restore(step.getRestore(), marks);
                     case PURGE -> purge(step.getPurge());
-                    case SWEEP -> sweep(step.getSweep(), now, now - probationMillis);
+                    case SWEEP -> sweep(step.getSweep(), now, now - probationMillis, marks);
                     case TASK ->
                         step.getTask().getState() == MoveTaskRow.State.RUNNING
                                 ? tasks.start(step.getTask(), messages.live(), now)
@@ -401,7 +401,7 @@ final class QueueState {
         return new StepResult.Done(deleted);
     }
 
-    private StepResult sweep(SweepStep step, long now, long expiryMillis) {
+    private StepResult sweep(SweepStep step, long now, long expiryMillis, boolean keepsMoves) {
         List<StoredMessage> expired = messages.oldest(STEP_BUDGET).stream()
                 .takeWhile(message -> message.row().getArrivalMillis() < step.getExpiredBeforeMillis())
                 .toList();
@@ -411,7 +411,7 @@ final class QueueState {
             messages.from(state, now + IMPLAUSIBLE_MILLIS, STEP_BUDGET).forEach(it -> flow.release(messages.get(it)));
         }
         memos.deleteExpired(now, STEP_BUDGET);
-        moved.expired(expiryMillis, step.getExpiredBeforeMillis(), STEP_BUDGET)
+        moved.expired(expiryMillis, keepsMoves ? 0 : step.getExpiredBeforeMillis(), STEP_BUDGET)
                 .forEach(it -> moved.delete(it.sequence()));
         step.getGoneShardUidsList().forEach(cursors::delete);
         return new StepResult.Done(expired.size());

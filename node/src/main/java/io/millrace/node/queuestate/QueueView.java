@@ -242,8 +242,9 @@ public final class QueueView {
      * Returns whether a sweep is worth a log entry.
      *
      * @param expiryMillis the time without its recent jumps ahead
+     * @param keepsMoves whether the rows of moved messages outlast the retention
      */
-    public boolean needsSweep(long now, long expiryMillis, long expiredBeforeMillis) {
+    public boolean needsSweep(long now, long expiryMillis, long expiredBeforeMillis, boolean keepsMoves) {
         for (MessageState state : QueueState.TIMED) {
             if (due(state, now, QueueState.STEP_BUDGET) == QueueState.STEP_BUDGET
                     || !messages.from(state, now + QueueState.IMPLAUSIBLE_MILLIS + MARGIN_MILLIS, 1)
@@ -252,7 +253,8 @@ public final class QueueView {
             }
         }
         return memos.hasExpired(now)
-                || !moved.expired(expiryMillis, expiredBeforeMillis, 1).isEmpty()
+                || !moved.expired(expiryMillis, keepsMoves ? 0 : expiredBeforeMillis, 1)
+                        .isEmpty()
                 || oldest().filter(message -> message.row().getArrivalMillis() < expiredBeforeMillis)
                         .isPresent();
     }

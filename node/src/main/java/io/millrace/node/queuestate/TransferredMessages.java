@@ -51,7 +51,11 @@ final class TransferredMessages {
         return first;
     }
 
-    /** Returns the first rows that no backup needs any longer. */
+    /**
+     * Returns the first rows that no backup needs any longer.
+     *
+     * @param expiredBeforeMillis 0, except below level 11. A message is new in its destination, however old it was here.
+     */
     List<Moved> expired(long now, long expiredBeforeMillis, int limit) {
         return oldest().filter(first -> first.isExpired(now, expiredBeforeMillis)).stream()
                 .flatMap(first -> page(first.sequence(), limit).stream())

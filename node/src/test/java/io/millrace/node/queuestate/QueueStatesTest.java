@@ -65,7 +65,7 @@ class QueueStatesTest {
         assertThat(queues.view(QUEUE).isAheadOf(now - 70L * HOUR)).isTrue();
         assertThat(isDuplicate(entry.clear(), -70L * HOUR)).isTrue();
         assertThat(queues.view(QUEUE).isAheadOf(now)).isFalse();
-        assertThat(queues.view(QUEUE).needsSweep(now + 300_000, now + 300_000, 0))
+        assertThat(queues.view(QUEUE).needsSweep(now + 300_000, now + 300_000, 0, true))
                 .isTrue();
         assertThat(isDuplicate(entry, 299_000)).isTrue();
         assertThat(isDuplicate(entry, 1000)).isFalse();
@@ -167,9 +167,9 @@ class QueueStatesTest {
         admit(0, 2, 0);
         assertThat(offsets(take(1))).containsExactly(0L);
         now -= 50L * HOUR;
-        assertThat(queues.view(QUEUE).needsSweep(now, now, 0)).isTrue();
+        assertThat(queues.view(QUEUE).needsSweep(now, now, 0, true)).isTrue();
         apply(QueueStep.newBuilder().setSweep(SweepStep.getDefaultInstance()));
-        assertThat(queues.view(QUEUE).needsSweep(now, now, 0)).isFalse();
+        assertThat(queues.view(QUEUE).needsSweep(now, now, 0, true)).isFalse();
         assertThat(offsets(take(10))).containsExactly(0L, 1L);
     }
 

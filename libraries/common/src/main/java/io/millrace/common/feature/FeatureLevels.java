@@ -141,7 +141,7 @@ public final class FeatureLevels {
     /** A standard queue deletes a message with the receipt handle of any of its receives. */
     public static final int EARLIER_RECEIPTS = 11;
 
-    /** The messages of a queue do not expire while a function reads it, or while it has dead letters. */
+    /** The messages of a queue do not expire while a function reads it, or while it has dead letters. Nor do the rows of its moves. */
     public static final int HELD_QUEUES = 11;
 
     /** The command that stores an identity or a policy can demand that its name is free. */

@@ -5,6 +5,7 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.queue.Queues;
 import io.millrace.node.peer.Faults;
 import io.millrace.node.queuestate.QueueView;
@@ -350,7 +351,8 @@ public final class LedQueue {
 
     private CompletableFuture<Boolean> sweep(long expiredBefore, long asOf) {
         long expiry = Math.min(asOf, env.time().clusterTime().expiryMillis());
-        if (!host.ask(view -> view.needsSweep(asOf, expiry, expiredBefore))) {
+        boolean keepsMoves = host.allows(FeatureLevels.HELD_QUEUES);
+        if (!host.ask(view -> view.needsSweep(asOf, expiry, expiredBefore, keepsMoves))) {
             return CompletableFuture.completedFuture(true);
         }
         return thenServe(sweep(SweepStep.newBuilder().setExpiredBeforeMillis(expiredBefore)))
