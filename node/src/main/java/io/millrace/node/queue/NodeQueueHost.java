@@ -56,6 +56,7 @@ final class NodeQueueHost implements QueueHost {
     record Node(
             ServingContext context,
             QueueCatalog catalog,
+            RecentMetadata metadata,
             DataKeys keys,
             WritePath writes,
             QueueRecords records,
@@ -87,6 +88,11 @@ final class NodeQueueHost implements QueueHost {
     @Override
     public boolean allows(int featureLevel) {
         return node.catalog().allows(featureLevel);
+    }
+
+    @Override
+    public boolean hasRecentMetadata() {
+        return node.metadata().isConfirmed();
     }
 
     @Override

@@ -33,6 +33,7 @@ final class QueueMaintenance {
     private final LedQueues led;
     private final WritePath writes;
     private final MetadataFreshness freshness;
+    private final RecentMetadata metadata;
     private final QueueMetrics metrics;
     private final Executor pool;
 
@@ -45,6 +46,7 @@ final class QueueMaintenance {
             LedQueues led,
             WritePath writes,
             MetadataFreshness freshness,
+            RecentMetadata metadata,
             QueueMetrics metrics,
             Executor pool) {
         this.view = view;
@@ -52,6 +54,7 @@ final class QueueMaintenance {
         this.led = led;
         this.writes = writes;
         this.freshness = freshness;
+        this.metadata = metadata;
         this.metrics = metrics;
         this.pool = pool;
     }
@@ -59,7 +62,12 @@ final class QueueMaintenance {
     void run() {
         led.reconcile();
         Set<String> names = new HashSet<>();
-        for (QueueDefinition queue : catalog.all()) {
+        List<QueueDefinition> queues = catalog.all();
+        // A follower asks too, so that it need not wait once it leads.
+        if (!queues.isEmpty()) {
+            metadata.renew();
+        }
+        for (QueueDefinition queue : queues) {
             led.find(queue).ifPresent(leader -> {
                 names.add(queue.name());
                 maintain(queue, leader);

@@ -64,9 +64,11 @@ public final class QueuePlane implements AutoCloseable {
         this.pool = pool;
         ClusterView view = context.view();
         QueueCatalog catalog = new QueueCatalog(view);
+        RecentMetadata metadata = new RecentMetadata(freshness, context.env().time());
         node = new NodeQueueHost.Node(
                 context,
                 catalog,
+                metadata,
                 keys,
                 writes,
                 new QueueRecords(
@@ -77,7 +79,7 @@ public final class QueuePlane implements AutoCloseable {
         led = new LedQueues(view, catalog, this::lead);
         router = new QueueRouter(view, context.env(), channels, catalog, led, pool, calls);
         QueueMaintenance maintenance = new QueueMaintenance(
-                view, catalog, led, writes, freshness, new QueueMetrics().register(registry), pool);
+                view, catalog, led, writes, freshness, metadata, new QueueMetrics().register(registry), pool);
         timer = context.env().timers().every(MAINTENANCE_INTERVAL, new Coalesced(pool, maintenance::run)::request);
     }
 

@@ -41,8 +41,17 @@ public interface QueueHost {
     /** Asks a short question about the applied state of the queue. */
     <T> T ask(Function<QueueView, T> question);
 
-    /** Returns the arrival time before which messages have expired. None expires while the queue is held. */
+    /** Returns whether the leading controller has confirmed this server's metadata within the last seconds. */
+    boolean hasRecentMetadata();
+
+    /**
+     * Returns the arrival time before which messages have expired. None expires while the queue is held, or while this server may have
+     * missed a new hold or a longer retention.
+     */
     default long expiredBefore(ClusterTime now) {
+        if (!hasRecentMetadata()) {
+            return 0;
+        }
         QueueDefinition queue = definition();
         return queue.holds().inForce(ask(QueueView::keepsDeadLetters)).isEmpty() ? queue.expiredBefore(now) : 0;
     }

@@ -221,6 +221,11 @@ final class GatedQueue {
             return true;
         }
 
+        @Override
+        public boolean hasRecentMetadata() {
+            return !cluster.holdsMetadataBack();
+        }
+
         /** A step that is on its way to the log when a term ends is rejected. */
         @Override
         public CompletableFuture<StepResult> commit(QueueStep step, @Nullable ByteBuffer block) {

@@ -68,6 +68,10 @@ final class GatedQueues {
         queues.forEach((name, queue) -> outdated.put(name, queue.definition));
     }
 
+    boolean holdsMetadataBack() {
+        return !outdated.isEmpty();
+    }
+
     void publishMetadata() {
         outdated.clear();
     }
@@ -101,6 +105,13 @@ final class GatedQueues {
         QueueDefinition old = get(name).definition;
         get(name).definition =
                 new QueueDefinition(name, old.uid(), spec, true, old.stream(), Optional.empty(), old.holds());
+    }
+
+    void holdDeadLetters(String name) {
+        QueueDefinition old = get(name).definition;
+        QueueHolders.Holds holds = new QueueHolders.Holds(List.of(), Optional.of("dead-letters." + name));
+        get(name).definition =
+                new QueueDefinition(name, old.uid(), old.spec(), true, old.stream(), Optional.empty(), holds);
     }
 
     /** Begins a backup with one queue. */

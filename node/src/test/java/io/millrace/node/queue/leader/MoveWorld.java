@@ -93,6 +93,47 @@ final class MoveWorld {
         judge();
     }
 
+    /** The holds begin after the leaders have started, as when an upgrade is finalized. */
+    void playHeld() {
+        run.allow(Exemption.REPEATS_AFTER_RESTORE);
+        cluster.create(WORK, spec(WORK));
+        cluster.create(FAILED, spec(FAILED));
+        run.offer(Event.LATE_METADATA, 1, () -> true, cluster::holdMetadataBack);
+        run.point("start");
+        cluster.holdDeadLetters(WORK);
+        cluster.holdDeadLetters(FAILED);
+
+        send(GROUP.getFirst());
+        failToProcess();
+        failToProcess();
+        remove(contents(WORK));
+        abandonMoves();
+        cluster.skip(Duration.ofDays(6));
+        cluster.maintain();
+
+        offerBackup(WORK);
+        run.point("old");
+        var unused = redrive();
+        cluster.pass(MOMENT);
+        cluster.maintain();
+        if (cluster.isBackingUp()) {
+            run.offer(Event.RESTORE, "at rest", 1, () -> true, this::restore);
+            run.point("at rest");
+        }
+
+        run.endFaults();
+        cluster.publishMetadata();
+        recover();
+        judge();
+    }
+
+    private void offerBackup(String queue) {
+        run.offer(Event.BACKUP, queue, 1, () -> !cluster.isBackingUp(), () -> {
+            backedUp = List.copyOf(acknowledged);
+            cluster.backUp(queue);
+        });
+    }
+
     private void offerEvents() {
         for (String queue : List.of(WORK, FAILED)) {
             run.offer(
@@ -107,10 +148,7 @@ final class MoveWorld {
                     1,
                     () -> true,
                     () -> cluster.get(queue).changeLeader(true));
-            run.offer(Event.BACKUP, queue, 1, () -> !cluster.isBackingUp(), () -> {
-                backedUp = List.copyOf(acknowledged);
-                cluster.backUp(queue);
-            });
+            offerBackup(queue);
             run.offer(Event.RECREATE, queue, 1, () -> !cluster.isBackingUp(), () -> {
                 remove(contents(queue));
                 cluster.create(queue, spec(queue));

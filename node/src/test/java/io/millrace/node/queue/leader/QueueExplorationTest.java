@@ -13,6 +13,8 @@ class QueueExplorationTest extends ExplorationTest {
         return new Exploration(MessageTransfers.class, state("TransferredMessages"), state("RedriveTasks"))
                 .world(MoveWorlds.STANDARD, 1, 300)
                 .world(MoveWorlds.ORDERED, 1, 300)
+                .world(MoveWorlds.HELD, 1, 100)
+                .replays(MoveWorlds.HELD, "old #1=backup:work; at rest #1=restore:at rest")
                 .replays(
                         MoveWorlds.ORDERED,
                         "work read 6: call #1=expire; failed batch 2: call #1=clock-ahead; failed read 2: call #1=freeze")
@@ -33,6 +35,11 @@ class QueueExplorationTest extends ExplorationTest {
                 .lacks("The replicated log lies beyond the queue's calls.", Event.FILE_OPERATION, Event.POWER_LOSS)
                 .finds(PlantedBug.in(MoveWorlds.STANDARD, "a restore forgets the moves during its backup")
                         .replacing(state("QueueState"), "undoMoves(shardEnds);", ""))
+                .finds(PlantedBug.in(MoveWorlds.HELD, "the retention ends the rows of moves")
+                        .replacing(LedQueue.class, "host.allows(FeatureLevels.HELD_QUEUES)", "false")
+                        .replacing(state("QueueState"), "keepsMoves ? 0 : ", ""))
+                .finds(PlantedBug.in(MoveWorlds.HELD, "messages expire by old metadata")
+                        .replacing(QueueHost.class, "!hasRecentMetadata()", "false"))
                 .finds(PlantedBug.in(MoveWorlds.ORDERED, "a jump of the time ends deduplication")
                         .replacing(state("QueueStates"), "queue.noteTime(entry);", ""))
                 .finds(PlantedBug.in(MoveWorlds.STANDARD, "a redrive is complete when it can take no message")

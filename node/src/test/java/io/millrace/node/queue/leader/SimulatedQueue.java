@@ -542,6 +542,11 @@ final class SimulatedQueue {
             return featureLevel <= level;
         }
 
+        @Override
+        public boolean hasRecentMetadata() {
+            return true;
+        }
+
         /** A server that leads again also commits the late steps of its earlier term. */
         @Override
         public CompletableFuture<StepResult> commit(QueueStep step, @Nullable ByteBuffer block) {
