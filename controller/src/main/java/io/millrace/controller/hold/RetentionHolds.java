@@ -17,6 +17,7 @@ import io.millrace.proto.internal.v1.HeldRecords;
 import io.millrace.proto.internal.v1.HolderPositions;
 import io.millrace.proto.internal.v1.QueueStanding;
 import io.millrace.proto.storage.v1.DefinitionState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -34,11 +35,26 @@ import java.util.stream.Stream;
  */
 public final class RetentionHolds {
     private static final int MAX_FINDINGS = 20;
+    private static final Duration MIN_RECENT = Duration.ofMinutes(1);
+
+    /** Twice the longest {@code retention.interval}. */
+    private static final Duration MAX_RECENT = Duration.ofHours(2);
 
     private final Supplier<CoordinationState> groups;
     private final Predicate<NodeId> isAlive;
     private final TimeSource time;
-    private final Map<NodeId, ExchangeHoldsRequest> reports = new ConcurrentHashMap<>();
+    private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
+
+    /** @param gapNanos the time since the node's previous report, which shows its {@code retention.interval} */
+    private record Report(ExchangeHoldsRequest request, long atNanos, long gapNanos) {
+        Report after(Report previous) {
+            return new Report(request, atNanos, atNanos - previous.atNanos);
+        }
+
+        boolean isRecent(long nowNanos) {
+            return nowNanos - atNanos < Math.clamp(2 * gapNanos, MIN_RECENT.toNanos(), MAX_RECENT.toNanos());
+        }
+    }
 
     public RetentionHolds(Supplier<CoordinationState> groups, Predicate<NodeId> isAlive, TimeSource time) {
         this.groups = groups;
@@ -49,7 +65,10 @@ public final class RetentionHolds {
     /** Answers a node. The image and the groups must hold everything that was acknowledged before its call. */
     public ExchangeHoldsResponse exchange(MetadataImage image, ExchangeHoldsRequest request) {
         reports.keySet().removeIf(node -> image.node(node).isEmpty());
-        reports.put(new NodeId(request.getNodeId()), request);
+        reports.merge(
+                new NodeId(request.getNodeId()),
+                new Report(request, time.monotonicNanos(), 0),
+                (previous, next) -> next.after(previous));
         Set<Long> wanted = Set.copyOf(request.getStreamUidsList());
         ExchangeHoldsResponse.Builder response = ExchangeHoldsResponse.newBuilder();
         liveReports()
@@ -70,10 +89,15 @@ public final class RetentionHolds {
         return response.build();
     }
 
-    /** A former leader's report may still be there. Its positions are never too far ahead, but it may lack new dead letters. */
+    /**
+     * The positions in an old report are never too far ahead, but it may lack new dead letters. It may be from a queue's former leader, from
+     * a node whose retention hangs, or from an earlier term of this controller.
+     */
     private void addQueues(MetadataImage image, Set<Long> wanted, ExchangeHoldsResponse.Builder response) {
-        Map<String, QueueStanding> standings = liveReports()
-                .flatMap(report -> report.getQueuesList().stream())
+        long now = time.monotonicNanos();
+        Map<String, QueueStanding> standings = ofLiveNodes()
+                .filter(report -> report.isRecent(now))
+                .flatMap(report -> report.request().getQueuesList().stream())
                 .collect(Collectors.toMap(
                         QueueStanding::getQueueId, it -> it, (one, other) -> one.getHasDeadLetters() ? one : other));
         QueueHolders holders = new QueueHolders(image);
@@ -157,6 +181,10 @@ public final class RetentionHolds {
     }
 
     private Stream<ExchangeHoldsRequest> liveReports() {
+        return ofLiveNodes().map(Report::request);
+    }
+
+    private Stream<Report> ofLiveNodes() {
         return reports.entrySet().stream()
                 .filter(report -> isAlive.test(report.getKey()))
                 .map(Map.Entry::getValue);

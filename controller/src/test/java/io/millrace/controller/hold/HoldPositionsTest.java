@@ -9,17 +9,24 @@ import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.proto.api.v1.FunctionSpec;
+import io.millrace.proto.api.v1.QueueSpec;
 import io.millrace.proto.api.v1.StartType;
+import io.millrace.proto.internal.v1.ExchangeHoldsRequest;
 import io.millrace.proto.internal.v1.HolderPositions;
 import io.millrace.proto.internal.v1.QueueStanding;
 import io.millrace.proto.internal.v1.ShardHold;
 import io.millrace.proto.storage.v1.DefinitionState;
+import io.millrace.proto.storage.v1.MetadataEntry;
+import io.millrace.proto.storage.v1.QueueCommand;
 import io.millrace.proto.storage.v1.StartOffsets;
+import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The holds of a function that no worker has started yet, and of a queue. */
 class HoldPositionsTest {
@@ -87,6 +94,42 @@ class HoldPositionsTest {
         assertThat(QueuePositions.of(holds, stream, standing.build()).getFirst().getShardsList())
                 .extracting(ShardHold::getFromOffset)
                 .containsExactly(7L, 0L, 0L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 3600})
+    void anOldReportDoesNotShowThatAQueueHasNoDeadLetters(int intervalSeconds) {
+        world.accept(MetadataEntry.newBuilder()
+                .setQueue(QueueCommand.newBuilder()
+                        .setName("q")
+                        .setId("q")
+                        .setCreate(QueueSpec.newBuilder()
+                                .setStreamName("s")
+                                .build()
+                                .toByteString()))
+                .build());
+        SimulatedEnvironment env = new SimulatedEnvironment(1);
+        RetentionHolds holds = new RetentionHolds(() -> CoordinationState.EMPTY, node -> true, env.time());
+        ExchangeHoldsRequest ofQueue = ExchangeHoldsRequest.newBuilder()
+                .setNodeId("n1")
+                .addQueues(QueueStanding.newBuilder().setQueueId("q"))
+                .build();
+        ExchangeHoldsRequest ofShard = ExchangeHoldsRequest.newBuilder()
+                .setNodeId("n2")
+                .addStreamUids(world.image().stream("s").orElseThrow().uid())
+                .build();
+        for (int run = 0; run < 2; run++) {
+            var unused = holds.exchange(world.image(), ofQueue);
+            env.skip(Duration.ofSeconds(intervalSeconds));
+        }
+        assertThat(holds.exchange(world.image(), ofShard).getHoldersList()).isEmpty();
+
+        // Another controller leads for a day, and then this one hears from the shard's leader first.
+        env.skip(Duration.ofDays(1));
+        assertThat(holds.exchange(world.image(), ofShard).getHoldersList())
+                .singleElement()
+                .returns("dead-letters.q", HolderPositions::getHolder)
+                .returns(true, HolderPositions::getPresumed);
     }
 
     private List<String> holds() {
