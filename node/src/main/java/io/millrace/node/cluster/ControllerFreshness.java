@@ -1,6 +1,7 @@
 package io.millrace.node.cluster;
 
 import io.grpc.Channel;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.concurrent.SharedCall;
 import io.millrace.common.env.Timers;
@@ -43,9 +44,10 @@ public final class ControllerFreshness implements MetadataFreshness {
     }
 
     private static void metadataVersion(Channel channel, StreamObserver<MetadataVersionResponse> observer) {
-        ControllerServiceGrpc.newStub(channel)
+        // All who share the question continue in its context, which must not end with the call of one of them.
+        Context.ROOT.run(() -> ControllerServiceGrpc.newStub(channel)
                 .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .metadataVersion(MetadataVersionRequest.getDefaultInstance(), observer);
+                .metadataVersion(MetadataVersionRequest.getDefaultInstance(), observer));
     }
 
     /** Whether this node has the version, once it has or patience ends. */

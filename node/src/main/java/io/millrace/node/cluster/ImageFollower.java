@@ -1,5 +1,6 @@
 package io.millrace.node.cluster;
 
+import io.grpc.Context;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.millrace.common.env.Environment;
@@ -110,7 +111,9 @@ public final class ImageFollower implements AutoCloseable {
                 .setFromVersion(image.version())
                 .setReadsResharded(true)
                 .build();
-        ControllerServiceGrpc.newStub(channels.to(endpoint)).followImage(request, next);
+        // A client's call may have found the new leader, and the stream must not end with that call.
+        Context.ROOT.run(
+                () -> ControllerServiceGrpc.newStub(channels.to(endpoint)).followImage(request, next));
     }
 
     private synchronized void ended(Following which, String reason) {

@@ -2,6 +2,7 @@ package io.millrace.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -109,6 +110,21 @@ class ControllerFreshnessTest {
         assertThat(second).isCompletedWithValue(true);
         assertThat(third).isCompletedWithValue(true);
         assertThat(questions).hasSize(2);
+    }
+
+    @Test
+    void theEndOfOneCallersCallCancelsNothingOfAnothers() throws Exception {
+        CompletableFuture<Context> continuedIn;
+        try (Context.CancellableContext firstCall = Context.current().withCancellation()) {
+            CompletableFuture<Boolean> first = firstCall.call(freshness::confirm);
+            continuedIn = freshness.confirm().thenApply(confirmed -> Context.current());
+            answer(0, 1);
+            assertThat(first).isCompletedWithValue(true);
+        }
+
+        answer(1, 1);
+
+        assertThat(continuedIn).isCompletedWithValueMatching(context -> !context.isCancelled());
     }
 
     private void answer(int question, long version) {

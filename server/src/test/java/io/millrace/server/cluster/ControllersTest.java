@@ -3,6 +3,7 @@ package io.millrace.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Context;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
@@ -136,6 +137,24 @@ class ControllersTest {
             assertThat(second.askedFrom).containsExactly(5L);
             second.send(6, false, true, node("b"));
             Await.until("the next image", () -> images.size() == 2);
+        }
+    }
+
+    @Test
+    void theFollowerStaysWithTheLeaderThatAClientsCallHasFound() {
+        List<MetadataImage> images = new CopyOnWriteArrayList<>();
+        try (ImageFollower follower = follower(images)) {
+            follower.start();
+            Await.until("a follower", () -> first.followers() == 1);
+            try (Context.CancellableContext call = Context.current().withCancellation()) {
+                call.run(() -> follower.prefer(second.endpoint()));
+                Await.until("the follower at the leading controller", () -> second.followers() == 1);
+            }
+
+            second.send(5, true, true, node("a"));
+
+            Await.until("an image or a return", () -> images.size() == 1 || first.askedFrom.size() > 1);
+            assertThat(first.askedFrom).hasSize(1);
         }
     }
 
