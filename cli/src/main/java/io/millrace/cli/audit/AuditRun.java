@@ -32,6 +32,9 @@ final class AuditRun {
     /** An election takes a few seconds. */
     private static final Duration LEADERLESS = Duration.ofSeconds(20);
 
+    /** The time that another command gets to see the end of its audit. */
+    private static final Duration HANDOVER = Duration.ofSeconds(5);
+
     private final AuditServers servers;
     private final CommandContext context;
     private final Verbosity verbosity;
@@ -215,10 +218,13 @@ final class AuditRun {
             Map<Integer, Led> audits = servers.describe();
             Map<Integer, Led> latest = ofAudit(audits, id);
             long quietSince = now();
-            while (!isOver(groups, audits, id)) {
-                Set<Integer> leaderless = new TreeSet<>(groups);
+            Map<Integer, Long> othersSeenNanos = new TreeMap<>();
+            for (Set<Integer> open = open(groups, latest); !open.isEmpty(); open = open(groups, latest)) {
+                Set<Integer> leaderless = new TreeSet<>(open);
                 leaderless.removeAll(audits.keySet());
-                Set<Integer> lost = lost(groups, audits, id);
+                Set<Integer> lost = lost(open, audits, id);
+                lost.removeAll(awaitingOthers(lost, audits, latest, othersSeenNanos));
+                othersSeenNanos.keySet().removeAll(lost);
                 if (!lost.isEmpty()) {
                     lost.removeAll(servers.start(lost, stream, id));
                     leaderless.addAll(lost);
@@ -252,11 +258,41 @@ final class AuditRun {
         return matching;
     }
 
-    private static boolean isOver(Set<Integer> groups, Map<Integer, Led> audits, long id) {
-        return groups.stream()
-                .map(audits::get)
-                .allMatch(led ->
-                        led != null && pass(led).getId() == id && pass(led).getEndedMillis() > 0);
+    /** Returns the groups in which this audit has not been seen to end. */
+    private static Set<Integer> open(Set<Integer> groups, Map<Integer, Led> own) {
+        Set<Integer> open = new TreeSet<>(groups);
+        open.removeIf(group -> {
+            Led led = own.get(group);
+            return led != null && pass(led).getEndedMillis() > 0;
+        });
+        return open;
+    }
+
+    /**
+     * Returns the groups in which a later audit goes first. Otherwise, two commands would restart each other's audits forever.
+     *
+     * @param seenNanos when each such audit was first seen, or last seen to run; is updated
+     */
+    private Set<Integer> awaitingOthers(
+            Set<Integer> lost, Map<Integer, Led> audits, Map<Integer, Led> own, Map<Integer, Long> seenNanos) {
+        Set<Integer> awaiting = new TreeSet<>();
+        audits.forEach((group, other) -> {
+            Led replaced = own.get(group);
+            if (!lost.contains(group)
+                    || replaced == null
+                    || pass(other).getStartedMillis() <= pass(replaced).getStartedMillis()) {
+                return;
+            }
+            if (seenNanos.putIfAbsent(group, now()) == null) {
+                note("another audit has taken the place of this one in group " + group + ", and goes first");
+            } else if (pass(other).getEndedMillis() == 0) {
+                seenNanos.put(group, now());
+            }
+            if (now() - seenNanos.getOrDefault(group, now()) < HANDOVER.toNanos()) {
+                awaiting.add(group);
+            }
+        });
+        return awaiting;
     }
 
     /** Groups whose leader knows of another audit. */

@@ -30,6 +30,7 @@ import io.millrace.proto.api.v1.ListNodesResponse;
 import io.millrace.proto.api.v1.ListShardsRequest;
 import io.millrace.proto.api.v1.ListShardsResponse;
 import io.millrace.proto.api.v1.OperationsServiceGrpc;
+import io.millrace.proto.internal.v1.AuditPass;
 import io.millrace.proto.internal.v1.AuditServiceGrpc;
 import io.millrace.proto.internal.v1.AuditTotals;
 import io.millrace.proto.internal.v1.ControllerServiceGrpc;
@@ -62,6 +63,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +90,10 @@ class AuditRunTest {
     private final List<MetadataRecord> metadata = new CopyOnWriteArrayList<>();
     private final List<Integer> audited = new CopyOnWriteArrayList<>();
     private final List<NotCompared> notCompared = new CopyOnWriteArrayList<>();
+
+    /** The pass that another command has begun in group 2, in place of this one's. */
+    private volatile @Nullable AuditPass otherPass;
+
     private volatile int partitionGroup;
     private volatile boolean controllerIsDown;
     private volatile boolean controllerIsOutOfReach;
@@ -311,6 +317,51 @@ class AuditRunTest {
         assertThat(audit(0, "--endpoint", endpoint(NEW))).containsPattern("2 +old ");
     }
 
+    @Test
+    void aLaterAuditOfAnotherCommandEndsBeforeThisOneBeginsAgain() throws IOException {
+        changes.add(() -> otherAudit(2, 0));
+        changes.add(() -> {});
+        changes.add(() -> {
+            assertThat(audited).as("while the other audit runs").containsExactly(1, 2);
+            otherAudit(2, 3);
+        });
+        changes.add(() ->
+                assertThat(audited).as("before its command has seen the end").containsExactly(1, 2));
+
+        assertThat(audit(0)).containsOnlyOnce("another audit has taken the place of this one in group 2");
+        assertThat(audited).containsExactly(1, 2, 2);
+    }
+
+    @Test
+    void aFinishedGroupIsLeftToAnotherCommand() throws IOException {
+        changes.add(() -> {
+            leaders.put(1, NOBODY);
+            auditsHaveEnded = true;
+        });
+        changes.add(() -> otherAudit(2, 0));
+        changes.add(() -> leaders.put(1, OLD));
+
+        assertThat(audit(0)).containsPattern("2 +old +done");
+        assertThat(audited).containsExactly(1, 2);
+    }
+
+    @Test
+    void anEarlierAuditThatANewLeaderContinuesIsReplaced() throws IOException {
+        changes.add(() -> otherAudit(0, 0));
+
+        audit(0);
+
+        assertThat(audited).containsExactly(1, 2, 2);
+    }
+
+    private void otherAudit(long startedMillis, long endedMillis) {
+        otherPass = AuditPass.newBuilder()
+                .setId(-1)
+                .setStartedMillis(startedMillis)
+                .setEndedMillis(endedMillis)
+                .build();
+    }
+
     private void joinAndLead() {
         registered.add(NEW);
         leaders.put(2, NEW);
@@ -495,6 +546,9 @@ class AuditRunTest {
                     .filter(group -> request.getStreamName().isEmpty() || group == partitionGroup)
                     .toList();
             begun.forEach(group -> auditIds.put(group, request.getAuditId()));
+            if (begun.contains(2)) {
+                otherPass = null;
+            }
             audited.addAll(begun);
             reply(observer, StartAuditResponse.newBuilder().addAllGroups(begun).build());
         }
@@ -514,6 +568,10 @@ class AuditRunTest {
                     .addAllNotCompared(notCompared)
                     .setStartedMillis(1)
                     .setEndedMillis(auditsHaveEnded ? 2 : 0));
+            AuditPass other = otherPass;
+            audits.getGroupsBuilderList().stream()
+                    .filter(group -> other != null && group.getGroup() == 2)
+                    .forEach(group -> group.getStateBuilder().setPass(other));
             reply(observer, audits.build());
         }
     }
