@@ -26,6 +26,7 @@ class ClusterExplorationTest extends ExplorationTest {
                         TimeKeeper.class)
                 .world(ClusterWorlds.STARTS, 1, 20)
                 .world(ClusterWorlds.NAMES, 1, 20)
+                .world(ClusterWorlds.PURGES, 1, 10)
                 .world(ClusterWorlds.GROWTH, 1, 30)
                 .world(ClusterWorlds.DRAIN, 0, 50)
                 .world(ClusterWorlds.DEAD_SOURCE, 0, 50)

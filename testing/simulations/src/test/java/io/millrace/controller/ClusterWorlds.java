@@ -7,6 +7,7 @@ import io.millrace.testkit.explore.World;
 enum ClusterWorlds implements World {
     STARTS,
     NAMES,
+    PURGES,
     GROWTH,
     DRAIN,
     DEAD_SOURCE;
@@ -16,6 +17,7 @@ enum ClusterWorlds implements World {
         switch (this) {
             case STARTS -> new StartWorld(run).play();
             case NAMES -> new NameWorld(run).play();
+            case PURGES -> new NameWorld(run).purge();
             case GROWTH -> new MemberWorld(run).grow();
             case DRAIN -> new MemberWorld(run).drain(false);
             case DEAD_SOURCE -> new MemberWorld(run).drain(true);

@@ -2,6 +2,7 @@ package io.millrace.controller;
 
 import io.millrace.common.clock.ClockRule;
 import io.millrace.common.limits.Limits;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamMode;
 import io.millrace.common.metadata.StreamOptions;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A stream is deleted, created again and deleted again. Another stream then needs the shard of one of the two. The one that was deleted
@@ -89,6 +91,32 @@ final class NameWorld {
                 .flatMap(shard -> shards.read(shard, LeasePosition.TRIM_HORIZON).stream())
                 .toList();
         oracle.judge(read, List.of(), cluster.image().stream(STREAM).isEmpty() ? List.of(STREAM) : List.of());
+    }
+
+    /** A deleted stream is kept for a day. Wrong clocks may add another, but not the size of their error. */
+    void purge() {
+        run.calmly(() -> {
+            cluster.register(3, 3);
+            cluster.round(ROUND);
+            create(STREAM);
+        });
+        long uid = stream(STREAM).uid();
+        cluster.offerWrongClocks();
+
+        cluster.round(ROUND);
+        cluster.round(ROUND);
+        cluster.decide(MetadataCommands.deleteStream(STREAM, true));
+        cluster.round(ROUND);
+        cluster.endFaults();
+        // A new leader and the metadata each take a further round.
+        Stream.of(ROUND, ROUND, ROUND, Duration.ofHours(22)).forEach(cluster::round);
+        if (DeletedStreams.find(cluster.image(), STREAM, uid).isEmpty()) {
+            run.violate(Violation.LOST, "the deleted stream was purged within a day");
+        }
+        Stream.of(Duration.ofHours(3), ROUND, Duration.ofHours(25), ROUND).forEach(cluster::round);
+        if (DeletedStreams.find(cluster.image(), STREAM, uid).isPresent()) {
+            run.violate(Violation.STUCK, "the deleted stream is still kept after two days");
+        }
     }
 
     private boolean put(String record) {

@@ -5,6 +5,7 @@ import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.ErasureLedger;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
@@ -119,6 +120,7 @@ public final class ClusterHandlers {
         MetadataRecord before = MetadataRecords.stream(stream);
         StreamCapacity capacity = stream.capacity();
         MetadataRecord after = MetadataRecords.stream(MetadataRecords.state(stream)
+                .setName(DeletedStreams.withCorrectedTime(stream, millis -> corrected(millis, now)))
                 .setCreatedMillis(corrected(stream.createdMillis(), now))
                 .clearShardCountUpdateMillis()
                 .addAllShardCountUpdateMillis(corrected(capacity.shardCountUpdates(), now))

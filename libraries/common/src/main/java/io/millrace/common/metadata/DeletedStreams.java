@@ -3,6 +3,7 @@ package io.millrace.common.metadata;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -37,6 +38,19 @@ public final class DeletedStreams {
     /** Returns when a deleted stream was deleted, in milliseconds since the epoch. */
     public static long deletedMillis(StreamInfo stream) {
         return Long.parseLong(parts(stream)[1]);
+    }
+
+    /**
+     * Returns the name of any stream, with a corrected time of deletion if it has a numbered one. Other names stay, because their
+     * times order them.
+     */
+    public static String withCorrectedTime(StreamInfo stream, LongUnaryOperator correction) {
+        if (!stream.name().startsWith(NUMBERED)) {
+            return stream.name();
+        }
+        String[] parts = parts(stream);
+        parts[1] = String.format(Locale.ROOT, "%015d", correction.applyAsLong(deletedMillis(stream)));
+        return NUMBERED + String.join(MARK, parts);
     }
 
     private static String[] parts(StreamInfo deleted) {
