@@ -142,6 +142,22 @@ class StrangersIT {
         assertThat(read(n3)).containsExactly("undisturbed");
     }
 
+    @Test
+    void aNodeAtAnotherAddressIsNoStranger() {
+        all.forEach(server -> server.controllers(List.of(n1)).set("cluster.replication-factor", "3"));
+        start(n1, n2.set("roles", "node"), n3.set("roles", "node"));
+        createStream(n1);
+        put(n1, "before");
+
+        n3.close();
+        n3 = new LooseServer(3, directory, environment).controllers(List.of(n1));
+        start(n3.set("roles", "node").set("cluster.replication-factor", "3"));
+        n2.close();
+
+        put(n1, "with its copy");
+        assertThat(read(n3)).containsExactly("before", "with its copy");
+    }
+
     private static void start(LooseServer... servers) {
         Stream.of(servers).forEach(LooseServer::launch);
         Stream.of(servers).forEach(LooseServer::awaitReady);

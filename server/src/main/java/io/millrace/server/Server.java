@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -254,7 +255,8 @@ public final class Server implements AutoCloseable {
         closing.push(raft::stop);
         roles.controller().ifPresent(role -> closing.push(role::close));
         roles.node().ifPresent(role -> closing.push(role::withdraw));
-        raft.admit(() -> roles.image(cluster).get().nodes().values().stream().map(NodeInfo::raftEndpoint));
+        raft.admit(() -> roles.image(cluster).get().nodes().values().stream()
+                .collect(Collectors.toMap(NodeInfo::id, NodeInfo::raftEndpoint)));
         closing.push(watch::close);
         progress.begin("asking the controllers which cluster they belong to");
         watch.check();

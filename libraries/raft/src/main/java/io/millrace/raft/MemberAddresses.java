@@ -4,6 +4,7 @@ import io.millrace.common.id.NodeId;
 import io.millrace.raft.replica.HostedGroup;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -13,7 +14,7 @@ import org.apache.ratis.protocol.RaftPeer;
 final class MemberAddresses {
 
     private volatile List<RaftMember> configured = List.of();
-    private volatile Supplier<Stream<String>> registered = Stream::empty;
+    private volatile Supplier<Map<NodeId, String>> registered = Map::of;
 
     /** Returns the members that the settings name. */
     List<RaftMember> configured() {
@@ -24,7 +25,7 @@ final class MemberAddresses {
         configured = List.copyOf(members);
     }
 
-    void admit(Supplier<Stream<String>> addresses) {
+    void admit(Supplier<Map<NodeId, String>> addresses) {
         registered = addresses;
     }
 
@@ -35,7 +36,8 @@ final class MemberAddresses {
                         hosted.members().stream().map(RaftMember::raftAddress),
                         hosted.handle().voters().stream().map(RaftPeer::getAddress)));
         return Stream.concat(
-                Stream.concat(configured.stream().map(RaftMember::raftAddress), registered.get()), ofGroups);
+                Stream.concat(configured.stream().map(RaftMember::raftAddress), registered.get().values().stream()),
+                ofGroups);
     }
 
     /** Returns whether the settings or any of the groups name another server. */
@@ -45,6 +47,13 @@ final class MemberAddresses {
                 || groups.stream()
                         .flatMap(hosted -> hosted.handle().voters().stream())
                         .anyMatch(voter -> !voter.getId().toString().equals(self.value()));
+    }
+
+    /** Returns a server's Raft address in the settings, or else the one with which it has last registered. */
+    Optional<String> raftAddress(NodeId node) {
+        return find(node)
+                .map(RaftMember::raftAddress)
+                .or(() -> Optional.ofNullable(registered.get().get(node)));
     }
 
     /** Returns a member's gRPC endpoint in the settings. */

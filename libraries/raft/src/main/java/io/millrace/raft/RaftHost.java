@@ -47,7 +47,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer.Division;
 import org.jspecify.annotations.Nullable;
 
@@ -115,7 +114,7 @@ public final class RaftHost implements AutoCloseable {
         RaftTuning tuning = config.tuning();
         Path storage = config.storageDir();
         memberFiles = new MemberFiles(storage.resolve("members"));
-        server = new RatisServer(config, this::machine);
+        server = new RatisServer(config, this::machine, addresses::raftAddress);
         threads = new HostThreads(self, env.timers());
         fetcher = new CheckpointFetcher(
                 self,
@@ -142,8 +141,14 @@ public final class RaftHost implements AutoCloseable {
         keeper = new LogKeeper(groups::values, tuning.flush(), space, env, fatal, checkpointServer.neededLog());
         rounds = new HostRounds(config, env, groups, threads, server, fetcher, factory, addresses, probe, fatal);
         memberChange = new MemberChange(self, probe, gracefulStop, threads.events());
-        deadLeaders =
-                new DeadLeaders(self, groups::values, probe, factory::endpoint, env.timers(), threads.connecting());
+        deadLeaders = new DeadLeaders(
+                self,
+                groups::values,
+                probe,
+                factory::endpoint,
+                addresses::raftAddress,
+                env.timers(),
+                threads.connecting());
         shutdown = new HostShutdown(self, groups.values(), server, keeper);
         new RaftMetrics(groups, health, fetcher::receivedBytes).register(metrics);
     }
@@ -290,10 +295,11 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * Also admits these servers to the Raft port, because a group may have elected a member that the local replica has not heard of.
+     * Their addresses take precedence over those in stored logs, because a node can move, and a new one can get the ID of a removed one.
      *
      * @param registered returns the Raft addresses of the cluster's nodes, without blocking
      */
-    public void admit(Supplier<Stream<String>> registered) {
+    public void admit(Supplier<Map<NodeId, String>> registered) {
         addresses.admit(registered);
     }
 

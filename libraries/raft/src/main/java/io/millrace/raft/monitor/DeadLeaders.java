@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -46,21 +47,27 @@ public final class DeadLeaders {
     private final Supplier<Collection<HostedGroup<?>>> groups;
     private final PeerProbe probe;
     private final BiFunction<NodeId, List<RaftMember>, Optional<String>> endpoints;
+    private final Function<NodeId, Optional<String>> raftAddresses;
     private final Timers timers;
     private final Executor connecting;
 
-    /** @param connecting runs short tasks that block on a connection attempt */
+    /**
+     * @param raftAddresses returns a server's present Raft address, if it is known; a moved leader's former one refuses connections
+     * @param connecting runs short tasks that block on a connection attempt
+     */
     public DeadLeaders(
             NodeId self,
             Supplier<Collection<HostedGroup<?>>> groups,
             PeerProbe probe,
             BiFunction<NodeId, List<RaftMember>, Optional<String>> endpoints,
+            Function<NodeId, Optional<String>> raftAddresses,
             Timers timers,
             Executor connecting) {
         this.self = self;
         this.groups = groups;
         this.probe = probe;
         this.endpoints = endpoints;
+        this.raftAddresses = raftAddresses;
         this.timers = timers;
         this.connecting = connecting;
     }
@@ -82,7 +89,7 @@ public final class DeadLeaders {
             if (member.isEmpty() || !leader.equals(group.leadership().current().leader())) {
                 return;
             }
-            if (refuses(member.get().raftAddress())) {
+            if (refuses(raftAddresses.apply(leader).orElse(member.get().raftAddress()))) {
                 replace(group, leader);
             } else if (looks > 1) {
                 timers.after(LOOK_AGAIN, () -> look(group, leader, looks - 1));

@@ -5,6 +5,7 @@ import io.millrace.raft.replica.LeadershipCheck;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -14,6 +15,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -37,8 +39,9 @@ final class ObservedGrpc implements RpcType {
             Map<RaftGroupId, LeadershipCheck> checks,
             PeerGate gate,
             SilentPeers silent,
-            @Nullable RaftTls tls) {
-        parameters.put(CHECKS, new Checks(checks, gate, silent, tls), Checks.class);
+            @Nullable RaftTls tls,
+            UnaryOperator<RaftPeer> locator) {
+        parameters.put(CHECKS, new Checks(checks, gate, silent, tls, locator), Checks.class);
     }
 
     @Override
@@ -55,7 +58,8 @@ final class ObservedGrpc implements RpcType {
             Map<RaftGroupId, LeadershipCheck> ofGroups,
             PeerGate gate,
             SilentPeers silent,
-            @Nullable RaftTls tls) {}
+            @Nullable RaftTls tls,
+            UnaryOperator<RaftPeer> locator) {}
 
     private static final class Factory extends GrpcFactory {
 
@@ -68,14 +72,17 @@ final class ObservedGrpc implements RpcType {
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
+            GrpcServicesImpl ratis = (GrpcServicesImpl) super.newRaftServerRpc(server);
+            ratis.locateWith(checks.locator());
             return new StampedRpc(
-                    (GrpcServicesImpl) super.newRaftServerRpc(server),
+                    ratis,
                     checks.gate(),
                     checks.silent(),
                     checks.ofGroups(),
                     checks.tls(),
                     ConcurrentHashMap.newKeySet(),
-                    new ConcurrentHashMap<>());
+                    new ConcurrentHashMap<>(),
+                    checks.locator());
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.millrace.raft.transport;
 
 import io.millrace.common.id.GroupId;
+import io.millrace.common.id.NodeId;
 import io.millrace.raft.RaftHostConfig;
 import io.millrace.raft.RaftMember;
 import io.millrace.raft.log.GroupUuid;
@@ -51,6 +52,7 @@ public final class RatisServer {
 
     private final RaftHostConfig config;
     private final Function<GroupId, StateMachine> machines;
+    private final Function<NodeId, Optional<String>> addresses;
     private final Map<RaftGroupId, LeadershipCheck> checks = new ConcurrentHashMap<>();
     private final Map<RaftGroupId, HostedGroup<?>> added = new ConcurrentHashMap<>();
 
@@ -61,7 +63,12 @@ public final class RatisServer {
     private final AtomicLong calls = new AtomicLong();
     private volatile @Nullable RaftServer server;
 
-    public RatisServer(RaftHostConfig config, Function<GroupId, StateMachine> machines) {
+    /** @param addresses returns the present Raft address of a server, if it is known, without blocking */
+    public RatisServer(
+            RaftHostConfig config,
+            Function<GroupId, StateMachine> machines,
+            Function<NodeId, Optional<String>> addresses) {
+        this.addresses = addresses;
         this.config = config;
         this.machines = machines;
         strangers = new PeerGate(config.self());
@@ -105,7 +112,7 @@ public final class RatisServer {
                 responses -> AppendStreams.open(ratis.join(), responses));
         // Each kind of request gets a second attempt on the same connection.
         int timeout = 2 * RaftServerConfigKeys.Rpc.requestTimeout(properties).toIntExact(TimeUnit.SECONDS);
-        ObservedGrpc.checks(parameters, checks, strangers, new SilentPeers(timeout), config.tls());
+        ObservedGrpc.checks(parameters, checks, strangers, new SilentPeers(timeout), config.tls(), this::located);
         RaftServer built = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().value()))
                 .setStateMachineRegistry(id -> machines.apply(group(id)))
@@ -136,6 +143,13 @@ public final class RatisServer {
         }
     }
 
+    private RaftPeer located(RaftPeer peer) {
+        return addresses
+                .apply(new NodeId(peer.getId().toString()))
+                .map(address -> RaftPeer.newBuilder(peer).setAddress(address).build())
+                .orElse(peer);
+    }
+
     private @Nullable LagMonitor monitor(RaftGroupId id) {
         HostedGroup<?> hosted = added.get(id);
         return hosted == null ? null : hosted.lag();
@@ -162,7 +176,7 @@ public final class RatisServer {
         Thread.setDefaultUncaughtExceptionHandler(before);
     }
 
-    /** Fixes the addresses of these members. Ratis keeps the first address that it learns, here instead of from a log. */
+    /** Makes these members known to Ratis, before any log names them. */
     public synchronized void useAddresses(List<RaftMember> members) throws IOException {
         running().getServerRpc().addRaftPeers(peers(members));
     }

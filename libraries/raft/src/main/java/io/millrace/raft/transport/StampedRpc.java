@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -33,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * requests go through its {@link EntrySender}s instead.
  *
  * @param senders those that have had a socket
- * @param addresses the first that Ratis was given for each peer, which it keeps
+ * @param known each peer as Ratis was first given it
+ * @param locator gives a peer its present address
  */
 record StampedRpc(
         GrpcServicesImpl ratis,
@@ -42,7 +44,8 @@ record StampedRpc(
         Map<RaftGroupId, LeadershipCheck> checks,
         @Nullable RaftTls tls,
         Set<EntrySender> senders,
-        Map<RaftPeerId, String> addresses)
+        Map<RaftPeerId, RaftPeer> known,
+        UnaryOperator<RaftPeer> locator)
         implements GrpcServices {
 
     @Override
@@ -63,7 +66,8 @@ record StampedRpc(
     }
 
     Endpoint address(RaftPeerId peer) {
-        return Endpoint.parse(Objects.requireNonNull(addresses.get(peer)), Endpoint.GRPC_PORT);
+        return Endpoint.parse(
+                locator.apply(Objects.requireNonNull(known.get(peer))).getAddress(), Endpoint.GRPC_PORT);
     }
 
     @Override
@@ -113,7 +117,7 @@ record StampedRpc(
 
     @Override
     public void addRaftPeers(Collection<RaftPeer> peers) {
-        peers.forEach(peer -> addresses.putIfAbsent(peer.getId(), peer.getAddress()));
+        peers.forEach(peer -> known.putIfAbsent(peer.getId(), peer));
         ratis.addRaftPeers(peers);
     }
 
