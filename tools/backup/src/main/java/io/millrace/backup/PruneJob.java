@@ -317,11 +317,12 @@ public final class PruneJob {
     /** Makes sure that an unfinished backup stays so, and returns whether that has succeeded. */
     private boolean abandon(String folder, String newest) {
         // Without numbers, the backup that seems to be overtaken may be the later one, and may not look for the mark.
-        boolean mayWait = !BackupName.isNumbered(newest);
+        // It gets the mark once the wait is over, because jumps of the clocks can end that early.
+        boolean mayWait = !BackupName.isNumbered(newest) && !isOverdue(folder, newest);
         if (!dryRun && !(mayWait && place.exists(folder + HASH))) {
             place.mark(folder + ABANDONED, "");
         }
-        if (mayWait && place.exists(folder + HASH) && !isOverdue(folder, newest)) {
+        if (mayWait && place.exists(folder + HASH)) {
             if (!dryRun && !place.exists(folder + MANIFEST)) {
                 place.mark(folder + NOTICED + newest, "");
             }

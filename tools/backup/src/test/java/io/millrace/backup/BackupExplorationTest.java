@@ -14,6 +14,7 @@ class BackupExplorationTest extends ExplorationTest {
                 .world(BackupWorlds.SERIES, 1, 100)
                 .world(BackupWorlds.TIERED, 0, 120)
                 .world(BackupWorlds.UPGRADE, 0, 120)
+                .world(BackupWorlds.JUMPS, 1, 0)
                 .lacks("A backup has no error output.", Event.RETRY_ERRORS)
                 .lacks(
                         "A restore only reads the place, and the restored cluster must use another one.",

@@ -6,6 +6,7 @@ import io.millrace.backup.place.MemoryPlace;
 import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.objectstore.Content;
 import io.millrace.objectstore.GatedBucket;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.testkit.SimulatedEnvironment;
@@ -38,32 +39,62 @@ final class BackupWorld {
     private boolean isIncremental;
     private int version;
     private int commands;
+    private boolean stalls;
+    private Optional<Actor> stalled = Optional.empty();
 
     BackupWorld(Run run, BackupWorlds variant) throws IOException {
         this.run = run;
         this.variant = variant;
         keep = variant == BackupWorlds.TIERED ? 2 : 1;
-        level = variant == BackupWorlds.UPGRADE ? FeatureLevels.NUMBERED_BACKUPS - 1 : FeatureLevels.KNOWN;
+        level = isNumbered() ? FeatureLevels.KNOWN : FeatureLevels.NUMBERED_BACKUPS - 1;
         isIncremental = variant != BackupWorlds.TIERED;
         Path scratch = MemoryScratch.of(run);
         NavigableMap<String, byte[]> objects = new TreeMap<>();
         verdict = new KeptBackups(run, objects, keep, scratch);
-        place = new MemoryPlace(new GatedBucket(run, objects, verdict::changed), scratch);
+        place = new MemoryPlace(new GatedBucket(run, objects, verdict::changed), scratch) {
+            @Override
+            public void write(String file, Content contents) {
+                if (stalls && file.endsWith(BackupPlace.MANIFEST)) {
+                    stalls = false;
+                    run.pause();
+                }
+                super.write(file, contents);
+            }
+        };
         tier = new ModelTier(run);
     }
 
     void play() throws IOException {
         run.calmly(this::backUp);
-        offerEvents();
-        backUp();
-        backUp();
+        if (variant == BackupWorlds.JUMPS) {
+            run.calmly(this::stallAndJumpTwice);
+        } else {
+            offerEvents();
+            backUp();
+            backUp();
+        }
         prune();
         run.point("idle");
+        stalled.ifPresent(run::proceed);
         run.endFaults();
         if (isNumbered()) {
             verdict.checkLatest();
         }
         recover();
+    }
+
+    private void stallAndJumpTwice() {
+        run.assume(Event.CLOCK_AHEAD);
+        stalls = true;
+        Actor slow = run.spawn("stalled", reporting(this::takeBackup));
+        stalled = Optional.of(slow);
+        run.offer(Event.RESUME, "manifest", 1, () -> true, () -> run.proceed(slow));
+        backUp();
+        for (int jump = 0; jump < 2; jump++) {
+            prune();
+            now = now.plus(Duration.ofDays(2));
+            backUp();
+        }
     }
 
     private void offerEvents() {
@@ -83,7 +114,7 @@ final class BackupWorld {
     }
 
     private boolean isNumbered() {
-        return variant != BackupWorlds.UPGRADE;
+        return variant == BackupWorlds.SERIES || variant == BackupWorlds.TIERED;
     }
 
     /** Without numbers, a backup that was killed just before its manifest stays for two days. */
@@ -151,12 +182,16 @@ final class BackupWorld {
     }
 
     private void command(String role, Actor.Body command) {
-        run.start(role, () -> {
+        run.start(role, reporting(command));
+    }
+
+    private Actor.Body reporting(Actor.Body command) {
+        return () -> {
             try {
                 command.run();
             } catch (CommandFailure | ObjectStoreException e) {
                 run.note("fails: " + e.getMessage());
             }
-        });
+        };
     }
 }

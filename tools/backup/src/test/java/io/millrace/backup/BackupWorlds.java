@@ -11,7 +11,9 @@ enum BackupWorlds implements World {
     /** Copies of tiered objects. It begins with default options, keeps two backups, and leaves the unfinished ones alone. */
     TIERED,
     /** Like {@link #SERIES} at feature level 10, which may be raised. Until then, names need a clock that does not go back. */
-    UPGRADE;
+    UPGRADE,
+    /** At feature level 10, the write of a manifest stalls while the clock jumps ahead twice, so that a pruner stops waiting for it. */
+    JUMPS;
 
     @Override
     public void play(Run run) throws IOException {

@@ -26,6 +26,9 @@ final class KeptBackups {
     private final int keep;
     private final BackupPlace place;
     private final Map<String, Backup> complete = new TreeMap<>();
+    /** The folders that had a manifest before any pruner began to delete them. */
+    private final Set<String> finished = new HashSet<>();
+
     private int reported;
     private long promisedVersion;
 
@@ -44,12 +47,18 @@ final class KeptBackups {
         promisedVersion = Math.max(promisedVersion, acknowledged);
         if (backup.manifest().metadataVersion() < acknowledged) {
             run.violate(Violation.FALSE_REPORT, backup.folder() + " is older than its command");
+        } else if (!finished.contains(backup.folder())) {
+            run.violate(Violation.FALSE_REPORT, backup.folder() + " is being deleted as unfinished");
         }
         check();
     }
 
     void changed(String key) {
         String folder = key.substring(0, key.indexOf('/'));
+        if (key.equals(folder + "/" + BackupPlace.MANIFEST)
+                && !objects.containsKey(folder + "/" + BackupPlace.PRUNED)) {
+            finished.add(folder);
+        }
         // Reading a manifest is the slowest step of a run.
         if (key.startsWith(folder + "/" + BackupPlace.MANIFEST)
                 || (!complete.containsKey(folder) && objects.containsKey(folder + "/" + BackupPlace.MANIFEST))) {
