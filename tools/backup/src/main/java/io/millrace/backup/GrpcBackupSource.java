@@ -55,6 +55,9 @@ public final class GrpcBackupSource implements BackupSource, LedgerCalls {
     private final Channels channels;
     private final Narrator narrator;
 
+    /** The metadata that was fetched when a group had no leader. */
+    private volatile MetadataImage refreshed = MetadataImage.EMPTY;
+
     public GrpcBackupSource(ServerConfig config, Channels channels, Narrator narrator) {
         this.channels = channels;
         this.narrator = narrator;
@@ -126,7 +129,7 @@ public final class GrpcBackupSource implements BackupSource, LedgerCalls {
 
     @Override
     public ProposeResponse propose(MetadataImage image, GroupId group, GroupCommand command) throws IOException {
-        return leaders.call(group, candidates(image, group), "noted the backup", (endpoint, channel) -> {
+        return callLeader(image, group, "noted the backup", (endpoint, channel) -> {
             try {
                 return NodeServiceGrpc.newBlockingStub(channel)
                         .withDeadlineAfter(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -152,7 +155,7 @@ public final class GrpcBackupSource implements BackupSource, LedgerCalls {
     @Override
     public <T> T copyGroup(MetadataImage image, GroupId group, Optional<Replica> preferred, Copier<T> copier)
             throws IOException {
-        Optional<NodeInfo> member = preferred.flatMap(replica -> replicas(image, group)
+        Optional<NodeInfo> member = preferred.flatMap(replica -> replicas(newest(image, group), group)
                 .filter(node -> node.id().equals(replica.node()))
                 .findFirst());
         if (member.isPresent()) {
@@ -168,12 +171,12 @@ public final class GrpcBackupSource implements BackupSource, LedgerCalls {
                         + LeaderFinder.passing(group, node.endpoint(), e));
             }
         }
-        return leaders.call(
+        return callLeader(
+                image,
                 group,
-                candidates(image, group),
                 "provided a checkpoint",
-                (endpoint, channel) ->
-                        copy(nodeAt(image, endpoint), RemoteCheckpoint.ofLeader(channel, group), copier));
+                (endpoint, channel) -> copy(
+                        nodeAt(newest(image, group), endpoint), RemoteCheckpoint.ofLeader(channel, group), copier));
     }
 
     private static String nodeAt(MetadataImage image, String endpoint) {
@@ -214,7 +217,24 @@ public final class GrpcBackupSource implements BackupSource, LedgerCalls {
 
     @Override
     public void repair(MetadataImage image, GroupId group) {
-        repair.run(group, replicas(image, group).map(NodeInfo::endpoint).toList());
+        repair.run(
+                group,
+                replicas(newest(image, group), group).map(NodeInfo::endpoint).toList());
+    }
+
+    /** A group may have moved wholly to nodes that have joined since the image was copied. */
+    private <T> T callLeader(MetadataImage image, GroupId group, String result, LeaderFinder.Call<T> call)
+            throws IOException {
+        LeaderFinder.Lookup lookup = () -> {
+            refreshed = recentImage();
+            return candidates(newest(image, group), group);
+        };
+        return leaders.call(group, candidates(newest(image, group), group), lookup, result, call);
+    }
+
+    private MetadataImage newest(MetadataImage image, GroupId group) {
+        MetadataImage other = refreshed;
+        return other.version() > image.version() && other.group(group).isPresent() ? other : image;
     }
 
     /** The replicas may have been relocated since the image was copied. */

@@ -45,12 +45,23 @@ final class LeaderFinder {
         T at(String endpoint, Channel channel) throws IOException;
     }
 
+    /** Finds the servers that may lead a group now. */
+    @FunctionalInterface
+    interface Lookup {
+        List<String> endpoints() throws IOException;
+    }
+
     /**
      * Makes a call to each server until the leader has served it.
      *
      * @param result what the leader does, in the past tense, for the error message
      */
     <T> T call(GroupId group, List<String> endpoints, String result, Call<T> call) throws IOException {
+        return call(group, endpoints, () -> endpoints, result, call);
+    }
+
+    /** Does the same, and begins again instead of giving up if the lookup then finds further servers. */
+    <T> T call(GroupId group, List<String> endpoints, Lookup lookup, String result, Call<T> call) throws IOException {
         long deadline = narrator.environment().time().monotonicNanos() + MAX_WAIT.toNanos();
         String last = "";
         do {
@@ -69,6 +80,10 @@ final class LeaderFinder {
             }
             Pause.of(PAUSE, narrator.environment());
         } while (narrator.environment().time().monotonicNanos() - deadline < 0);
+        List<String> present = lookup.endpoints();
+        if (!endpoints.containsAll(present)) {
+            return call(group, present, lookup, result, call);
+        }
         throw CommandFailure.refused(group + ": no leader " + result + " within " + MAX_WAIT.toSeconds()
                 + " s; last attempt: " + last + ". 'millrace cluster status' shows what is wrong");
     }
