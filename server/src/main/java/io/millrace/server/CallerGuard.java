@@ -10,6 +10,9 @@ import io.millrace.console.Guard;
 import io.millrace.console.IdentityProvider;
 import io.millrace.controller.registry.SubjectAccess;
 import io.millrace.node.share.ReadDenials;
+import io.millrace.proto.api.v1.Caller;
+import io.millrace.proto.api.v1.DeliveryRetryRequest;
+import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.DescribeSubjectRequest;
 import io.millrace.proto.api.v1.RegistryServiceGrpc;
 import io.millrace.server.accesslog.AccessLog;
@@ -189,6 +192,13 @@ final class CallerGuard implements AutoCloseable {
 
     ReadDenials readDenials() {
         return authorization::isDeniedReading;
+    }
+
+    boolean mayRetryErrors(Caller caller, String delivery) {
+        return authorization.allows(
+                caller,
+                DeliveryServiceGrpc.getStartDeliveryRetryMethod().getFullMethodName(),
+                DeliveryRetryRequest.newBuilder().setName(delivery).build());
     }
 
     SubjectAccess subjectAccess() {

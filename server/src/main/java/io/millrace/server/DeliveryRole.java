@@ -13,14 +13,17 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.grpc.Reply;
+import io.millrace.common.metadata.ErasureLedger;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.delivery.DeliveryEngine;
 import io.millrace.delivery.DeliveryErasures;
+import io.millrace.delivery.retry.ErrorRetry;
 import io.millrace.delivery.retry.RetryRunner;
 import io.millrace.delivery.sink.Places;
 import io.millrace.delivery.sink.ReservedFolders;
 import io.millrace.functions.FunctionEngine;
 import io.millrace.functions.call.FailureEnvelopes;
+import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryRetry;
 import io.millrace.proto.api.v1.DeliveryRetryRequest;
@@ -47,9 +50,12 @@ import io.millrace.server.erasure.OutputSearch;
 import io.millrace.server.grpc.ClusterSecret;
 import io.millrace.workers.WorkInProgress;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a server that carries out deliveries and functions, wired. It reads streams as any client does, and is let in as a server of the cluster. */
@@ -66,6 +72,7 @@ final class DeliveryRole implements AutoCloseable {
     private final FunctionEngine functions;
     private final OutputSearch outputs;
     private final RetryRunner retries;
+    private final BiPredicate<Caller, String> mayRetry;
     private final Channels channels;
     private @Nullable MillraceClient client;
 
@@ -74,13 +81,16 @@ final class DeliveryRole implements AutoCloseable {
      *
      * @param sealing opens the access keys of endpoints, as set now
      * @param image latest metadata that this server knows
+     * @param mayRetry whether a caller may now retry the errors of the delivery with a name
      */
     DeliveryRole(
             ServerConfig config,
             ServerContext context,
             Channels channels,
             Supplier<SealingKeys> sealing,
-            Supplier<MetadataImage> image) {
+            Supplier<MetadataImage> image,
+            BiPredicate<Caller, String> mayRetry) {
+        this.mayRetry = mayRetry;
         this.config = config;
         this.context = context;
         this.image = image;
@@ -222,14 +232,12 @@ final class DeliveryRole implements AutoCloseable {
         String id = request.getDeliveryId();
         Optional<Delivery> delivery = delivery(id);
         if (request.getAction() == ControlRetriesRequest.Action.ACTION_START) {
+            Set<Long> erasures = erasures(id);
             retries.start(
                     id,
                     request.getRetryId(),
-                    after -> engine.retryErrors(
-                            delivery(id)
-                                    .orElseThrow(() -> new IllegalStateException("the delivery was deleted"))
-                                    .getName(),
-                            after));
+                    after -> retryNext(id, request.getStarter(), after),
+                    () -> !erasures.containsAll(erasures(id)));
         } else if (request.getAction() == ControlRetriesRequest.Action.ACTION_STOP) {
             retries.stop(id, request.getRetryId());
         }
@@ -237,6 +245,25 @@ final class DeliveryRole implements AutoCloseable {
                 .addAllRetries(retries.of(id))
                 .setVersion(delivery.map(Delivery::getVersion).orElse(0L))
                 .build();
+    }
+
+    private CompletableFuture<Optional<ErrorRetry.Outcome>> retryNext(String deliveryId, Caller starter, String after) {
+        String name = delivery(deliveryId)
+                .orElseThrow(() -> new IllegalStateException("the delivery was deleted"))
+                .getName();
+        if (!mayRetry.test(starter, name)) {
+            throw new IllegalStateException(starter.getPrincipal() + " has started it, and may no longer do so");
+        }
+        return engine.retryErrors(name, after);
+    }
+
+    /** Returns the IDs of the erasures in the stream of a delivery. */
+    private Set<Long> erasures(String deliveryId) {
+        MetadataImage now = image.get();
+        return delivery(deliveryId).flatMap(it -> now.stream(it.getSpec().getStreamName())).stream()
+                .flatMap(stream -> now.erasures().of(stream.uid()).stream())
+                .map(ErasureLedger.Row::id)
+                .collect(Collectors.toSet());
     }
 
     private Optional<Delivery> delivery(String id) {

@@ -299,8 +299,8 @@ public final class Server implements AutoCloseable {
                     new KafkaRole(config, certificates, context, open, guard, cluster::image, node, executor)::close));
         }
         if (config.has(Role.DELIVERY)) {
-            DeliveryRole deliveries =
-                    new DeliveryRole(config, context, channels, live::sealing, roles.usableImage(cluster));
+            DeliveryRole deliveries = new DeliveryRole(
+                    config, context, channels, live::sealing, roles.usableImage(cluster), guard::mayRetryErrors);
             closing.push(deliveries::close);
             deliveryErrors.begin(deliveries);
             retries.begin(deliveries);

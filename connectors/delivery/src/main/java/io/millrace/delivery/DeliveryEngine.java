@@ -404,7 +404,7 @@ public final class DeliveryEngine implements AutoCloseable {
      *
      * @param after name of the previous object, or an empty string to start with the first
      * @return the outcome, or empty if there is no further object; completes exceptionally, with a message for the user, if the
-     *     store fails or the delivery does not exist
+     *     store fails, or the delivery does not exist or was paused by the cluster
      */
     public CompletableFuture<Optional<ErrorRetry.Outcome>> retryErrors(String name, String after) {
         return CompletableFuture.supplyAsync(
@@ -413,6 +413,11 @@ public final class DeliveryEngine implements AutoCloseable {
                             .filter(it -> it.getName().equals(name))
                             .findFirst()
                             .orElseThrow(() -> new IllegalArgumentException("there is no delivery " + name));
+                    // A pause has a reason if its author is denied, or if a restore may be a rehearsal.
+                    if (delivery.getStatus() == DeliveryStatus.DELIVERY_PAUSED
+                            && !delivery.getStatusReason().isEmpty()) {
+                        throw new IllegalStateException("the delivery is paused: " + delivery.getStatusReason());
+                    }
                     ErrorSource source = source(delivery);
                     WorkInProgress.Work work = cluster.erasures().begin(delivery);
                     try (work) {

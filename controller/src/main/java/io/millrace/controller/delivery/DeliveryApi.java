@@ -2,6 +2,7 @@ package io.millrace.controller.delivery;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.Deliveries;
@@ -27,11 +28,14 @@ import io.millrace.controller.stall.Stalls;
 import io.millrace.controller.stream.AdminCommands;
 import io.millrace.controller.stream.Queries;
 import io.millrace.controller.stream.StreamOptionMessages;
+import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.DeleteDeliveryRequest;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryKind;
 import io.millrace.proto.api.v1.DeliveryProgress;
+import io.millrace.proto.api.v1.DeliveryRetry;
+import io.millrace.proto.api.v1.DeliveryRetryRequest;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
@@ -139,9 +143,7 @@ public final class DeliveryApi implements BindableService {
                                 AdminCommands.tags(request.getTagsMap()),
                                 request.getRemovedKeysList()),
                         this::changed)
-                .readLater(
-                        DeliveryServiceGrpc.getStartDeliveryRetryMethod(),
-                        request -> retries.start(find(request.getName()), drawId()))
+                .local(DeliveryServiceGrpc.getStartDeliveryRetryMethod(), this::startRetry)
                 .readLater(
                         DeliveryServiceGrpc.getDescribeDeliveryRetryMethod(),
                         request -> retries.describe(find(request.getName()), request.getId()))
@@ -167,6 +169,16 @@ public final class DeliveryApi implements BindableService {
         return MetadataCommands.putDefinition(command).toBuilder()
                 .setNewStreamKeyId(StreamOptionMessages.keyId(request.getEncryptionKeyId()))
                 .build();
+    }
+
+    /** A read runs outside the context of its call, so the caller is taken first. */
+    private void startRetry(DeliveryRetryRequest request, StreamObserver<DeliveryRetry> reply) {
+        Caller starter = Callers.current().toBuilder().clearSessionToken().build();
+        calls.readLater(
+                DeliveryServiceGrpc.getStartDeliveryRetryMethod(),
+                request,
+                reply,
+                it -> retries.start(find(it.getName()), drawId(), starter));
     }
 
     private String drawId() {

@@ -8,6 +8,7 @@ import io.millrace.common.grpc.Channels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.grpc.Reply;
 import io.millrace.common.metadata.NodeInfo;
+import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.DeliveryRetry;
 import io.millrace.proto.internal.v1.ControlRetriesRequest;
 import io.millrace.proto.internal.v1.ControlRetriesRequest.Action;
@@ -54,18 +55,21 @@ final class DeliveryRetries {
     }
 
     /** Returns the running retry, or starts one with the given ID. */
-    CompletableFuture<DeliveryRetry> start(DefinitionState delivery, String id) {
+    CompletableFuture<DeliveryRetry> start(DefinitionState delivery, String id, Caller starter) {
         CompletableFuture<DeliveryRetry> own = new CompletableFuture<>();
         CompletableFuture<DeliveryRetry> other = starts.putIfAbsent(delivery.getId(), own);
         if (other != null) {
             return other;
         }
+        ControlRetriesRequest start = request(delivery, Action.ACTION_START, id).toBuilder()
+                .setStarter(starter)
+                .build();
         var unused = CompletableFuture.completedFuture(request(delivery, Action.ACTION_LIST, ""))
                 .thenCompose(this::askAll)
                 .thenCompose(answers -> Optional.of(choose(answers, ""))
                         .filter(Deliveries::isRunning)
                         .map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> ask(runner(delivery, answers), request(delivery, Action.ACTION_START, id))
+                        .orElseGet(() -> ask(runner(delivery, answers), start)
                                 .thenApply(answer -> answer.retries().getLast())))
                 .whenComplete((retry, failure) -> {
                     starts.remove(delivery.getId());

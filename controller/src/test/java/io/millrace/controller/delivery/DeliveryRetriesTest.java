@@ -8,6 +8,7 @@ import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.millrace.common.auth.Callers;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.NodeInfo;
 import io.millrace.proto.api.v1.DeliveryRetry;
@@ -97,17 +98,21 @@ class DeliveryRetriesTest {
 
     @Test
     void aNewLeaderJoinsTheRetryOfAnyServer() {
-        DeliveryRetry first = leader("a").start(DELIVERY, "1").join();
+        DeliveryRetry first =
+                leader("a").start(DELIVERY, "1", Callers.ANONYMOUS).join();
 
-        assertThat(leader("a", "b").start(DELIVERY, "2").join()).isEqualTo(first);
-        assertThat(leader("b", "a").start(DELIVERY, "3").join()).isEqualTo(first);
+        assertThat(leader("a", "b").start(DELIVERY, "2", Callers.ANONYMOUS).join())
+                .isEqualTo(first);
+        assertThat(leader("b", "a").start(DELIVERY, "3", Callers.ANONYMOUS).join())
+                .isEqualTo(first);
     }
 
     @Test
     void noRetryStartsWhileAServerThatMayRunOneDoesNotRespond() {
         server("a").server().shutdownNow();
 
-        assertThatThrownBy(leader("a", "b").start(DELIVERY, "1")::join).hasMessageContaining("Server a does not say");
+        assertThatThrownBy(leader("a", "b").start(DELIVERY, "1", Callers.ANONYMOUS)::join)
+                .hasMessageContaining("Server a does not say");
         assertThat(server("b").runner().state.getRetriesCount()).isZero();
     }
 
@@ -115,6 +120,7 @@ class DeliveryRetriesTest {
     void aServerWithAnOlderDefinitionDoesNotRetry() {
         server("a").runner().state.setVersion(1);
 
-        assertThatThrownBy(leader("a").start(DELIVERY, "1")::join).hasMessageContaining("is ready to retry");
+        assertThatThrownBy(leader("a").start(DELIVERY, "1", Callers.ANONYMOUS)::join)
+                .hasMessageContaining("is ready to retry");
     }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,14 +25,22 @@ public final class RetryRunner {
     static final int MAX_RUNNING = 8;
 
     private static final int MAX_REMEMBERED = 1000;
+    private static final String ERASED = "an erasure has removed the reason, which may have quoted an erased record";
 
     /** Retries the object after the one with a name. The result is empty if there is none. */
     public interface Step extends Function<String, CompletableFuture<Optional<ErrorRetry.Outcome>>> {}
 
-    private record Run(String deliveryId, Step step, DeliveryRetry.Builder retry) {
+    private record Run(String deliveryId, Step step, BooleanSupplier isErased, DeliveryRetry.Builder retry) {
 
         boolean isRunning() {
             return Deliveries.isRunning(retry);
+        }
+
+        DeliveryRetry shown() {
+            if (!retry.getReason().isEmpty() && isErased.getAsBoolean()) {
+                retry.setReason(ERASED);
+            }
+            return retry.build();
         }
     }
 
@@ -47,9 +56,10 @@ public final class RetryRunner {
     /**
      * Starts a retry, unless the delivery has a running one.
      *
+     * @param isErased whether the delivery's stream has had an erasure since this call
      * @throws MillraceException LIMIT_EXCEEDED if too many are running
      */
-    public synchronized void start(String deliveryId, String retryId, Step step) {
+    public synchronized void start(String deliveryId, String retryId, Step step, BooleanSupplier isErased) {
         List<Run> running = runs.stream().filter(Run::isRunning).toList();
         if (running.stream().anyMatch(it -> it.deliveryId().equals(deliveryId))) {
             return;
@@ -66,6 +76,7 @@ public final class RetryRunner {
         Run run = new Run(
                 deliveryId,
                 step,
+                isErased,
                 DeliveryRetry.newBuilder()
                         .setId(retryId)
                         .setState(State.STATE_RUNNING)
@@ -86,7 +97,7 @@ public final class RetryRunner {
     public synchronized List<DeliveryRetry> of(String deliveryId) {
         return runs.stream()
                 .filter(it -> it.deliveryId().equals(deliveryId))
-                .map(it -> it.retry().build())
+                .map(Run::shown)
                 .toList();
     }
 

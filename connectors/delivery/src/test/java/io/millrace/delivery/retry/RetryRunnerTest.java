@@ -19,11 +19,15 @@ class RetryRunnerTest {
     private final List<String> afters = new ArrayList<>();
 
     private void start(String delivery, String id) {
-        runner.start(delivery, id, after -> {
-            afters.add(after);
-            steps.add(new CompletableFuture<>());
-            return steps.getLast();
-        });
+        runner.start(
+                delivery,
+                id,
+                after -> {
+                    afters.add(after);
+                    steps.add(new CompletableFuture<>());
+                    return steps.getLast();
+                },
+                () -> false);
     }
 
     private void finish(String object, long delivered, long left, String reason) {
@@ -62,9 +66,13 @@ class RetryRunnerTest {
 
     @Test
     void aFailureEndsTheRetryAndAllowsAnother() {
-        runner.start("d", "1", after -> {
-            throw new IllegalStateException("the delivery was deleted");
-        });
+        runner.start(
+                "d",
+                "1",
+                after -> {
+                    throw new IllegalStateException("the delivery was deleted");
+                },
+                () -> false);
         start("d", "2");
 
         assertThat(runner.of("d"))

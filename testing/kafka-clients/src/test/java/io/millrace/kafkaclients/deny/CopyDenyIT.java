@@ -1,8 +1,10 @@
 package io.millrace.kafkaclients.deny;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.AccessClient;
+import io.millrace.client.DeliveryDescription;
 import io.millrace.client.IdentityDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
@@ -10,6 +12,7 @@ import io.millrace.client.NewMessage;
 import io.millrace.client.QueueClient;
 import io.millrace.client.QueueSettings;
 import io.millrace.client.ReceiveOptions;
+import io.millrace.client.RetryDescription;
 import io.millrace.common.auth.Callers;
 import io.millrace.mirror.cluster.MirrorRun;
 import io.millrace.proto.api.v1.AccountServiceGrpc;
@@ -17,7 +20,9 @@ import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.CopyKind;
 import io.millrace.proto.api.v1.DeleteAccessKeyRequest;
 import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.DeliveryRetryRequest;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
+import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
 import io.millrace.proto.api.v1.DescribeDeliveryRequest;
 import io.millrace.proto.api.v1.FunctionInfo;
@@ -25,6 +30,7 @@ import io.millrace.proto.api.v1.FunctionRequest;
 import io.millrace.proto.api.v1.FunctionServiceGrpc;
 import io.millrace.proto.api.v1.FunctionSpec;
 import io.millrace.proto.api.v1.FunctionStatus;
+import io.millrace.proto.api.v1.HttpDestination;
 import io.millrace.proto.api.v1.OriginServiceGrpc;
 import io.millrace.proto.api.v1.PutResourcePolicyRequest;
 import io.millrace.proto.api.v1.RecordOriginRequest;
@@ -34,17 +40,22 @@ import io.millrace.testkit.Await;
 import io.millrace.testkit.TestHandlers;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A Deny on a stream covers its copies. The standby has a region and an account of its own. */
 class CopyDenyIT {
@@ -291,6 +302,91 @@ class CopyDenyIT {
         denyByPolicy("sales", "barred", "heir");
         Await.until("both are paused again", () -> paused("barred").size() == 2);
         assertThat(paused("barred")).allMatch(reason -> reason.contains("user/heir"));
+    }
+
+    /** Makes a stream and a delivery with two error files. The endpoint runs a task, and then quotes the text of the first record. */
+    private static void failTwice(String name, NewAccessKey author, Runnable onRequest) throws IOException {
+        here.source(name, name, TEXT);
+        Files.createDirectories(cluster.delivered().resolve("free"));
+        String url = handlers.serveRaw(name, exchange -> {
+            exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
+            onRequest.run();
+            byte[] body = ("{\"errorMessage\": \"no " + TEXT + "\"}").getBytes(UTF_8);
+            exchange.sendResponseHeaders(400, body.length);
+            exchange.getResponseBody().write(body);
+        });
+        DeliverySpec.Builder spec = OutputRoutes.delivery(name)
+                .setHttp(HttpDestination.newBuilder()
+                        .setUrl(url)
+                        .setFreshnessSeconds(0)
+                        .setRetrySeconds(0)
+                        .setFailed(OutputRoutes.folder("free", name + "/")));
+        try (Intruder user = new Intruder(cluster, author)) {
+            assertThat(OutputRoutes.creates(user, name, spec.clearObject()))
+                    .as(user::lastRefusal)
+                    .isTrue();
+        }
+        awaitErrors(name, 1);
+        cluster.streams().put(name, "other", "other");
+        awaitErrors(name, 2);
+    }
+
+    private static void awaitErrors(String name, long count) {
+        Await.until(
+                count + " records have failed",
+                () -> cluster.client()
+                                .deliveries()
+                                .countErrors(name)
+                                .orElseThrow()
+                                .count()
+                        == count);
+    }
+
+    private static RetryDescription awaitRetry(String name) {
+        Supplier<RetryDescription> retry =
+                () -> cluster.client().deliveries().describeRetry(name, "").orElseThrow();
+        Await.until("the retry has ended", () -> !retry.get().isRunning());
+        return retry.get();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"starter", "author"})
+    void aRetryOfErrorsEndsWithTheAccessOfItsStarterAndOfTheAuthor(String denied) throws IOException {
+        String name = "denied-" + denied;
+        Semaphore responses = new Semaphore(2);
+        failTwice(name, Deny.NONE.user(cluster, name + "-author", ""), responses::acquireUninterruptibly);
+        DeliveryRetryRequest request =
+                DeliveryRetryRequest.newBuilder().setName(name).build();
+        try (Intruder starter = new Intruder(cluster, Deny.NONE.user(cluster, name + "-starter", ""))) {
+            assertThat(starter.attempt(DeliveryServiceGrpc.getStartDeliveryRetryMethod(), request))
+                    .isPresent();
+            Await.until("the endpoint has a request", responses::hasQueuedThreads);
+            denyByPolicy(name, name + "-" + denied);
+            Await.until(
+                    "the Deny is in force",
+                    () -> cluster.client().deliveries().describe(name).status() == DeliveryDescription.Status.PAUSED
+                            || starter.attempt(DeliveryServiceGrpc.getDescribeDeliveryRetryMethod(), request)
+                                    .isEmpty());
+        } finally {
+            responses.release(2);
+        }
+
+        RetryDescription retry = awaitRetry(name);
+        assertThat(retry.state()).isEqualTo(RetryDescription.State.INTERRUPTED);
+        assertThat(retry.objects()).isOne();
+        assertThat(retry.failure()).contains("user/" + name + "-" + denied);
+        cluster.client().deliveries().delete(name);
+    }
+
+    @Test
+    void aRetryThatAServerRemembersQuotesNoErasedRecord() throws IOException {
+        failTwice("quoted", Deny.NONE.user(cluster, "quoter", ""), () -> {});
+        cluster.client().deliveries().startRetry("quoted");
+        assertThat(awaitRetry("quoted").reason()).contains(TEXT);
+
+        assertThat(here.millrace("stream", "erase", "quoted", "--key", TEXT)).startsWith("0:");
+
+        assertThat(awaitRetry("quoted").reason()).isNotEmpty().doesNotContain(TEXT);
     }
 
     /** Returns the reasons of the delivery and the function with a name, as far as they are paused. */
