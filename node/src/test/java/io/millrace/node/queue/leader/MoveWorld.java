@@ -123,6 +123,7 @@ final class MoveWorld {
 
         run.endFaults();
         cluster.publishMetadata();
+        cluster.pass(MOMENT);
         recover();
         judge();
     }
