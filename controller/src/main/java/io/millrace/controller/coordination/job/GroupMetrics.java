@@ -207,7 +207,7 @@ public final class GroupMetrics extends Collector {
                 it -> it.abandoned() ? 1 : 0));
         all.add(new Gauge(
                 "holding",
-                "1 for a delivery or function whose unread records cannot expire, because it holds them and has no maximum age.",
+                "1 for a delivery or function whose unread records cannot expire, because it holds them all.",
                 it -> it.holding() ? 1 : Double.NaN));
         all.addAll(ofShareGroups());
         return List.copyOf(all);
