@@ -305,6 +305,11 @@ final class MirrorWorld {
         if (!found.equals(orders)) {
             run.violate(Violation.LOST, "the clusters have acknowledged " + orders + ", but kept " + found);
         }
+        Map<String, String> problems =
+                new MirrorRun(mirror(east, west)).round(false).problems();
+        if (!problems.isEmpty()) {
+            run.violate(Violation.STUCK, "the mirror is stalled after the failback: " + problems);
+        }
     }
 
     /** Lets the application finish. After a forced promotion, it may repeat any order. */

@@ -194,7 +194,9 @@ public final class MirrorRun {
             Optional<StreamLayout> copy = mirror.destination.find(stream);
             StreamLayout original = mirror.original(stream);
             if (!mirror.follows(original, copy)) {
-                if (copy.isEmpty() && !original.getOwner().equals(MirrorStreams.RESTORE_OWNER)) {
+                // No cluster writes these two kinds, so there is no better source to name.
+                if (copy.isEmpty()
+                        && !Set.of(MirrorStreams.RESTORE_OWNER, Rejoin.OWNER).contains(original.getOwner())) {
                     throw new MirrorException(
                             "At the source, it is a read-only copy that belongs to " + original.getOwner()
                                     + ". Give --from the cluster that writes it, or exclude it with --streams. If it was deleted here on"

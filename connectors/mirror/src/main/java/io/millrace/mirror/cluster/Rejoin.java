@@ -25,7 +25,7 @@ import java.util.TreeMap;
  */
 public final class Rejoin {
 
-    private static final String OWNER = "the rejoin that saved its records";
+    static final String OWNER = "the rejoin that saved its records";
 
     private final Mirror mirror;
     private final Site site;
