@@ -11,6 +11,7 @@ import io.millrace.testkit.explore.PlantedBug;
 /** Explores how a mirror copies records and positions, and how its copies are promoted. */
 class MirrorExplorationTest extends ExplorationTest {
     private static final Class<?> POSITIONS = Movers.named("cluster.Positions");
+    private static final Class<?> SHARD = Movers.named("cluster.ShardCopy");
 
     @Override
     protected Exploration exploration() {
@@ -20,6 +21,7 @@ class MirrorExplorationTest extends ExplorationTest {
                 Movers.named("cluster.LeaseTableCopy"),
                 Movers.named("cluster.OwnGroups"),
                 Movers.named("cluster.CopiedPositions"),
+                SHARD,
                 MirrorRun.class,
                 PlannedPromotion.class,
                 ForcedPromotion.class);
@@ -27,16 +29,16 @@ class MirrorExplorationTest extends ExplorationTest {
             exploration.world(world, 0, 100);
         }
         return exploration
+                .world(TableWorld.TABLE, 2, 0)
                 .lacks("A mirror has no error output, and no files.", Event.RETRY_ERRORS, Event.FILE_OPERATION)
                 .lacks("A mirror sees these only as calls that fail.", Event.DENY, Event.LEADER_CHANGE)
                 .lacks(
-                        "The model of shards removes and replaces nothing. MirrorIT and PositionsTest have these cases.",
-                        Event.EXPIRE,
-                        Event.COMPACT,
+                        "The model replaces no stream. MirrorIT and PositionsTest have these cases.",
                         Event.RECREATE,
                         Event.BACKUP,
-                        Event.RESTORE,
-                        Event.UPDATE)
+                        Event.RESTORE)
+                .finds(PlantedBug.in(TableWorld.TABLE, "a barrier hides what the copy knew of the shards before it")
+                        .replacing(SHARD, "return isMerge &&", "return false &&"))
                 .finds(PlantedBug.in(MirrorWorlds.KAFKA_FORCED, "positions overtake the outputs that precede them")
                         .replacing(
                                 Movers.named("cluster.HeldPositions"),

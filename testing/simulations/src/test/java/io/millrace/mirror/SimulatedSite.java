@@ -69,6 +69,14 @@ import io.millrace.proto.storage.v1.ErasureCommand;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.ShardFence;
+import io.millrace.common.batch.BatchBuilder;
+import io.millrace.common.batch.BatchRecord;
+import io.millrace.common.batch.RecordHeaders;
+import io.millrace.common.record.BatchBlocks;
+import io.millrace.common.batch.BatchCompression;
+import io.millrace.proto.storage.v1.TopicCommand;
+import io.millrace.proto.storage.v1.CreateTopicCommand;
+import io.millrace.proto.storage.v1.ConfigureTopicCommand;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -78,9 +86,11 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster with the real decisions of the controller, and a model of its shards. Its processes advance one replica group at a
@@ -114,6 +124,39 @@ final class SimulatedSite {
         settle();
     }
 
+    void createTopic(String name, int partitions, Map<String, String> configs) {
+        decide(TopicCommands.entry(TopicCommand.newBuilder()
+                .setCreate(CreateTopicCommand.newBuilder()
+                        .setName(name)
+                        .setPartitionCount(partitions)
+                        .putAllConfigs(configs))));
+        settle();
+    }
+
+    void configure(String name, String config, String value) {
+        decide(TopicCommands.entry(TopicCommand.newBuilder()
+                .setConfigure(ConfigureTopicCommand.newBuilder().setName(name).putSet(config, value))));
+        settle();
+    }
+
+    /** Deletes all records, as DeleteRecords and a size limit can. */
+    void deleteRecords(String name) {
+        shardsOf(name).map(this::model).forEach(shard -> {
+            shard.blocks.clear();
+            shard.state.setFirstOffset(shard.state.getEndOffset());
+        });
+    }
+
+    /** Runs the cleaner to the end of each partition. Each of the records must have a block of its own. */
+    void compact(String name, Set<SequenceNumber> removed) {
+        removed.forEach(
+                record -> model(shard(name, record.shardNumber())).blocks.remove(record.offset()));
+        for (LayoutShard shard : layout(name).getShardsList()) {
+            ImportState.Builder state = model(shard(name, shard.getNumber())).state;
+            state.setCleanedBelow(shard.getBaseOffset() + state.getEndOffset());
+        }
+    }
+
     /** Splits or merges shards, if the stream is writable and at rest. */
     void reshard(String name, Random random) {
         image.stream(name)
@@ -144,12 +187,24 @@ final class SimulatedSite {
 
     /** Stores a record, and returns its sequence number. */
     SequenceNumber put(ShardInfo shard, String value) {
-        ModelShard model = model(shard);
-        long offset = model.state.getEndOffset();
         BlockEncoder block = new BlockEncoder(64);
         block.add(value.getBytes(UTF_8), null, ByteBuffer.allocate(0));
-        model.blocks.put(offset, ByteString.copyFrom(block.encode(time.wallMillis())));
-        model.state.setEndOffset(offset + 1);
+        return append(shard, block.encode(time.wallMillis()));
+    }
+
+    /** Stores a Kafka record, which is a tombstone if it has no value. */
+    SequenceNumber put(ShardInfo shard, String key, @Nullable String value) {
+        BatchBuilder batch = new BatchBuilder(64, false);
+        batch.add(new BatchRecord(
+                UTF_8.encode(key), value == null ? null : UTF_8.encode(value), RecordHeaders.NONE, time.wallMillis()));
+        return append(shard, BatchBlocks.of(batch, BatchCompression.NONE, time.wallMillis()));
+    }
+
+    private SequenceNumber append(ShardInfo shard, byte[] block) {
+        ModelShard model = model(shard);
+        long offset = model.state.getEndOffset();
+        model.blocks.put(offset, ByteString.copyFrom(block));
+        model.state.setEndOffset(offset + 1).setLastArrivalMillis(time.wallMillis());
         return new SequenceNumber(shard.epochSeconds(), shard.id().number(), offset);
     }
 
@@ -248,6 +303,7 @@ final class SimulatedSite {
         opened.forEach(shard -> shards.computeIfAbsent(shard.uid(), any -> new ModelShard())
                 .state
                 .setShardNumber(shard.id().number())
+                .setClosed(!shard.isOpen())
                 .setMirror(fence.getMirror()));
     }
 
@@ -345,7 +401,7 @@ final class SimulatedSite {
         ModelShard shard = Optional.ofNullable(shards.get(uid)).orElseThrow(SimulatedSite::gone);
         GetRecordsResponse.Builder response = GetRecordsResponse.newBuilder()
                 .setShard(ShardIdentity.newBuilder().setShardUid(uid));
-        long at = from;
+        long at = Math.max(from, shard.state.getFirstOffset());
         while (at < shard.state.getStableOffset() && response.getBlocksCount() < 8) {
             Map.Entry<Long, ByteString> block = shard.blocks.floorEntry(at);
             long blockEnd = block == null ? 0 : block.getKey() + span(block.getValue());

@@ -12,6 +12,7 @@ import io.millrace.proto.api.v1.GetRecordsResponse;
 import io.millrace.proto.api.v1.GetShardIteratorRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportState;
+import io.millrace.proto.api.v1.LayoutShard;
 import io.millrace.proto.api.v1.Lineage;
 import io.millrace.proto.api.v1.MirroredSettings;
 import io.millrace.proto.api.v1.StartType;
@@ -319,7 +320,17 @@ final class ShardCopy {
     }
 
     private Stream<ImportState> parents() {
-        return copy.shard(number).getParentsList().stream().filter(copy::has).map(copy::state);
+        return parents(copy.shard(number));
+    }
+
+    /** The merges of a barrier are opened closed, so no step gives them a position. The shards before them stand in. */
+    private Stream<ImportState> parents(LayoutShard shard) {
+        return shard.getParentsList().stream().filter(copy::has).flatMap(parent -> {
+            boolean isMerge = shard.hasBarrier() && parent >= shard.getBarrier().getFirstShard();
+            return isMerge && copy.state(parent).getSourcePosition().isEmpty()
+                    ? parents(copy.shard(parent))
+                    : Stream.of(copy.state(parent));
+        });
     }
 
     @Override
