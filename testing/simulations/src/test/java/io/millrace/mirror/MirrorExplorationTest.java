@@ -37,6 +37,8 @@ class MirrorExplorationTest extends ExplorationTest {
                         Event.RECREATE,
                         Event.BACKUP,
                         Event.RESTORE)
+                .finds(PlantedBug.in(TableWorld.TABLE, "a mirror trusts configs that have just changed")
+                        .replacing(SHARD, "route.steadySinceMillis() <= sinceMillis()", "true"))
                 .finds(PlantedBug.in(TableWorld.TABLE, "a barrier hides what the copy knew of the shards before it")
                         .replacing(SHARD, "return isMerge &&", "return false &&"))
                 .finds(PlantedBug.in(MirrorWorlds.KAFKA_FORCED, "positions overtake the outputs that precede them")

@@ -75,6 +75,7 @@ public final class Mirror {
     final ErasureMirror erasures;
     private final GroupConfigMirror groupConfigs;
     private final UpgradeWatch upgrade;
+    private final ConfigWatch configs;
     private final Semaphore auditRoom = UnmatchedKeys.room();
     private final Map<String, TombstoneAudit> audits = new ConcurrentHashMap<>();
 
@@ -86,6 +87,7 @@ public final class Mirror {
         groupConfigs = new GroupConfigMirror(source, destination);
         erasures = new ErasureMirror(source, destination, context);
         upgrade = new UpgradeWatch(source, destination, context);
+        configs = new ConfigWatch(context.time());
         delay = new DeletionDelay(settings.deletionDelay(), context);
     }
 
@@ -178,6 +180,7 @@ public final class Mirror {
                                 destination,
                                 Map.of(),
                                 settings.followDeletions().test(original.getStreamName()),
+                                configs.steadySinceMillis(original),
                                 context.shards(),
                                 context.time(),
                                 context.notices()),

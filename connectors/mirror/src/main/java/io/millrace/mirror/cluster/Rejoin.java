@@ -125,6 +125,7 @@ public final class Rejoin {
                 site,
                 starts,
                 mirror.settings.followDeletions().test(own.name()),
+                Long.MAX_VALUE,
                 mirror.context.shards(),
                 mirror.context.time(),
                 mirror.context.notices());

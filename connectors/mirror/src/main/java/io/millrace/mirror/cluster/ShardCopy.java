@@ -35,10 +35,10 @@ final class ShardCopy {
     private static final long STEP_MILLIS = 2000;
 
     /**
-     * A copy that is less far behind trusts present configs that let the cleaner overtake it, so that a busy cleaner does not begin
-     * one audit after another.
+     * A copy that is less far behind trusts configs that let the cleaner overtake it, so that a busy cleaner does not begin one audit
+     * after another. They must not have changed since the copy was complete.
      */
-    private static final long UNWATCHED_MILLIS = 10_000;
+    static final long UNWATCHED_MILLIS = 10_000;
 
     /** For this long, a copy that keeps up relies on the step's state of the source, which spares a call for each shard. */
     private static final long FRESH_MILLIS = 1000;
@@ -223,7 +223,7 @@ final class ShardCopy {
         }
         long now = route.time().wallMillis();
         if (now - sinceMillis() <= UNWATCHED_MILLIS) {
-            if (cleansEagerly || isNew()) {
+            if ((cleansEagerly && route.steadySinceMillis() <= sinceMillis()) || isNew()) {
                 return false;
             }
             if (now - observedMillis <= FRESH_MILLIS) {

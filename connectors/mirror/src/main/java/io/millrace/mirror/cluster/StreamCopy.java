@@ -25,6 +25,7 @@ final class StreamCopy {
      *
      * @param starts the offsets at which shards begin, if they are not copied whole
      * @param followsDeletions whether records that the source deletes are deleted from the copy, or never copied
+     * @param steadySinceMillis the time since which the source is known to have had its present configs
      * @param shards copies shards in parallel
      */
     record Route(
@@ -32,6 +33,7 @@ final class StreamCopy {
             Site to,
             Map<Integer, Long> starts,
             boolean followsDeletions,
+            long steadySinceMillis,
             Executor shards,
             TimeSource time,
             Consumer<String> notices) {}
