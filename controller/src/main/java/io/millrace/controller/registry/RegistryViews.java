@@ -144,6 +144,7 @@ final class RegistryViews {
                 .setSubject(subject)
                 .setLatest(summary(state, latest))
                 .setVersionCount((int) state.liveVersions(subject).count())
+                .setHighestVersion(state.versions(subject).lastKey())
                 .setAliasCount(state.versions(subject).values().stream()
                         .mapToInt(StoredVersion::getAliasesCount)
                         .sum())

@@ -1222,6 +1222,55 @@ class MirrorIT {
         assertThat(toWest("promote", "schemas")).startsWith("0:");
     }
 
+    @Test
+    void aVersionThatWasDeletedBetweenTwoPassesIsCopied() {
+        RegistryHttp source = new RegistryHttp(HttpClient.newBuilder(), east.registryUrl());
+        RegistryHttp copy = new RegistryHttp(HttpClient.newBuilder(), west.registryUrl());
+        east.streams().create("withdrawn");
+        source.ok("POST /subjects/withdrawn/versions", RegistryHttp.schema("AVRO", "['null', 'int']"));
+        assertThat(toWest("run", "withdrawn", "--once")).startsWith("0:");
+        String path = "GET /schemas/ids/"
+                + source.ok("POST /subjects/withdrawn/versions", RegistryHttp.schema("AVRO", "['null', 'long']"))
+                        .get("id");
+        source.ok("DELETE /subjects/withdrawn/versions/2");
+
+        assertThat(toWest("run", "withdrawn", "--once")).startsWith("0:");
+
+        assertThat(copy.ok(path)).isEqualTo(source.ok(path));
+        purge("withdrawn", source, copy);
+    }
+
+    @Test
+    void aMirrorCopiesOnlyChangesOfLevelsSoThatItDoesNotUndoThoseOfTheOtherDirection() {
+        RegistryHttp source = new RegistryHttp(HttpClient.newBuilder(), east.registryUrl());
+        RegistryHttp copy = new RegistryHttp(HttpClient.newBuilder(), west.registryUrl());
+        east.streams().create("levels");
+        source.ok("POST /subjects/levels/versions", RegistryHttp.schema("AVRO", "['null', 'boolean']"));
+        Mirror mirror = new Mirror(
+                ClusterCalls.of(east.client()),
+                ClusterCalls.of(west.client()),
+                new Mirror.Settings(
+                        new MirrorName("levels"), "levels"::equals, any -> false, "", Map.of(), true, Duration.ZERO),
+                new Mirror.Context(west.environment().time(), Runnable::run, Runnable::run, notice -> {}));
+        assertThat(new MirrorRun(mirror).catchUp().problems()).isEmpty();
+
+        copy.ok("PUT /config/levels", "{\"compatibility\": \"FULL_TRANSITIVE\"}");
+        assertThat(new MirrorRun(mirror).catchUp().problems()).isEmpty();
+        assertThat(copy.ok("GET /config/levels?defaultToGlobal=true").toString()).contains("FULL_TRANSITIVE");
+
+        source.ok("PUT /config/levels", "{\"compatibility\": \"FORWARD_TRANSITIVE\"}");
+        assertThat(new MirrorRun(mirror).catchUp().problems()).isEmpty();
+        assertThat(copy.ok("GET /config/levels").toString()).contains("FORWARD_TRANSITIVE");
+        purge("levels", source, copy);
+    }
+
+    private static void purge(String subject, RegistryHttp... registries) {
+        for (RegistryHttp registry : registries) {
+            registry.ok("DELETE /subjects/" + subject);
+            registry.ok("DELETE /subjects/" + subject + "?permanent=true");
+        }
+    }
+
     private static List<String> consumeUpTo(TestCluster cluster, String stream, String last) throws Exception {
         String group = "workers-of-" + stream;
         List<String> seen = new CopyOnWriteArrayList<>();

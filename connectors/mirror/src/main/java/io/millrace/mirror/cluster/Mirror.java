@@ -7,8 +7,7 @@ import io.millrace.common.metadata.MirrorName;
 import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.UnmatchedKeys;
-import io.millrace.mirror.schemas.ClusterSource;
-import io.millrace.mirror.schemas.SchemaCopy;
+import io.millrace.mirror.schemas.SchemaMirror;
 import io.millrace.proto.api.v1.DescribeOriginsRequest;
 import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
@@ -74,6 +73,7 @@ public final class Mirror {
     final DeletionDelay delay;
     final ErasureMirror erasures;
     private final GroupConfigMirror groupConfigs;
+    private final SchemaMirror schemas;
     private final UpgradeWatch upgrade;
     private final ConfigWatch configs;
     private final Semaphore auditRoom = UnmatchedKeys.room();
@@ -85,6 +85,7 @@ public final class Mirror {
         this.settings = settings;
         this.context = context;
         groupConfigs = new GroupConfigMirror(source, destination);
+        schemas = new SchemaMirror(source, destination);
         erasures = new ErasureMirror(source, destination, context);
         upgrade = new UpgradeWatch(source, destination, context);
         configs = new ConfigWatch(context.time());
@@ -280,11 +281,7 @@ public final class Mirror {
         if (copies.isEmpty() || !settings.schemas()) {
             return Map.of();
         }
-        ClusterSource registry = new ClusterSource(source.calls());
-        List<String> subjects =
-                thorough ? registry.subjects() : registry.subjectsThatDiffer(new ClusterSource(destination.calls()));
-        return new SchemaCopy(registry, destination.calls())
-                .copy(subjects).stream()
+        return schemas.copy(thorough).stream()
                         .findFirst()
                         .map(problem -> Map.of(copies.get(0).name(), problem + " Resolve this, or add --skip-schemas."))
                         .orElse(Map.of());

@@ -15,9 +15,7 @@ import io.millrace.proto.api.v1.SubjectDescription;
 import io.millrace.proto.api.v1.SubjectSummary;
 import io.millrace.proto.api.v1.VersionSummary;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -28,22 +26,14 @@ public record ClusterSource(ClusterCalls calls) implements SourceRegistry {
         return List.copyOf(summaries().keySet());
     }
 
-    /** Returns the subjects that do not look the same in another cluster, with one call for thousands of them. */
-    public List<String> subjectsThatDiffer(ClusterSource other) {
-        Map<String, SubjectSummary> theirs = other.summaries();
-        return summaries().values().stream()
-                .filter(subject -> !Objects.equals(subject, theirs.get(subject.getSubject())))
-                .map(SubjectSummary::getSubject)
-                .toList();
-    }
-
     /** Returns the ID of each subject's latest version. */
     IntStream latestIds() {
         return summaries().values().stream()
                 .mapToInt(subject -> subject.getLatest().getId());
     }
 
-    private NavigableMap<String, SubjectSummary> summaries() {
+    /** Returns what is equal for a subject and its copy, with one call for thousands of them. */
+    NavigableMap<String, SubjectSummary> summaries() {
         NavigableMap<String, SubjectSummary> summaries = new TreeMap<>();
         ListSubjectsResponse page;
         do {

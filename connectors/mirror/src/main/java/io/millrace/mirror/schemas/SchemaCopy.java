@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -47,6 +48,11 @@ public final class SchemaCopy {
 
     /** Copies subjects and those that they refer to. Returns a sentence for each that has failed; a transient failure is thrown. */
     public List<String> copy(List<String> subjects) {
+        return copy(subjects, any -> true);
+    }
+
+    /** @param levels selects the subjects whose levels are copied; the empty one stands for the registry */
+    List<String> copy(List<String> subjects, Predicate<String> levels) {
         subjects.forEach(subject -> attempt(subject, () -> copyVersions(subject, Integer.MAX_VALUE)));
         // A cluster that rejects aliases still gets all versions, which other records name by their IDs.
         aliases.asMap()
@@ -56,7 +62,7 @@ public final class SchemaCopy {
         if (!subjects.isEmpty()) {
             importing.add("");
         }
-        importing.forEach(subject -> attempt(subject, () -> configure(subject)));
+        importing.forEach(subject -> attempt(subject, () -> configure(subject, levels.test(subject))));
         // A version can be deleted only after those that refer to it.
         deletions.forEach(deletion -> attempt(
                 deletion.getSubject(), () -> calls.call(RegistryServiceGrpc.getDeleteSubjectMethod(), deletion)));
@@ -122,7 +128,7 @@ public final class SchemaCopy {
         }
     }
 
-    private void configure(String subject) {
+    private void configure(String subject, boolean copiesLevel) {
         RegistrySettings own = destination.settings(subject);
         if (!subject.isEmpty() && own.getMode() == RegistryMode.REGISTRY_MODE_IMPORT) {
             update(subject, UpdateRegistryConfigRequest.newBuilder().setMode(RegistryMode.REGISTRY_MODE_UNSPECIFIED));
@@ -130,7 +136,8 @@ public final class SchemaCopy {
         CompatibilityLevel level = source.compatibility(subject);
         // The level of the registry also applies to the destination's other subjects, so one that was chosen there
         // stays.
-        if (level != own.getCompatibility()
+        if (copiesLevel
+                && level != own.getCompatibility()
                 && (!subject.isEmpty()
                         || own.getCompatibility() == CompatibilityLevel.COMPATIBILITY_LEVEL_UNSPECIFIED)) {
             update(subject, UpdateRegistryConfigRequest.newBuilder().setCompatibility(level));
