@@ -1256,7 +1256,8 @@ class MirrorIT {
 
         copy.ok("PUT /config/levels", "{\"compatibility\": \"FULL_TRANSITIVE\"}");
         assertThat(new MirrorRun(mirror).catchUp().problems()).isEmpty();
-        assertThat(copy.ok("GET /config/levels?defaultToGlobal=true").toString()).contains("FULL_TRANSITIVE");
+        assertThat(copy.ok("GET /config/levels?defaultToGlobal=true").toString())
+                .contains("FULL_TRANSITIVE");
 
         source.ok("PUT /config/levels", "{\"compatibility\": \"FORWARD_TRANSITIVE\"}");
         assertThat(new MirrorRun(mirror).catchUp().problems()).isEmpty();

@@ -24,9 +24,10 @@ final class ConfigWatch {
         long now = time.wallMillis();
         Map<String, String> configs = source.getSettings().getConfigsMap();
         Watch last = watches.get(source.getStreamName());
-        long since = last != null && last.configs().equals(configs) && now - last.lastMillis() <= ShardCopy.UNWATCHED_MILLIS
-                ? last.sinceMillis()
-                : now;
+        long since =
+                last != null && last.configs().equals(configs) && now - last.lastMillis() <= ShardCopy.UNWATCHED_MILLIS
+                        ? last.sinceMillis()
+                        : now;
         watches.put(source.getStreamName(), new Watch(configs, since, now));
         return since;
     }

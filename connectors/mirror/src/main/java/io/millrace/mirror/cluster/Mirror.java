@@ -282,9 +282,9 @@ public final class Mirror {
             return Map.of();
         }
         return schemas.copy(thorough).stream()
-                        .findFirst()
-                        .map(problem -> Map.of(copies.get(0).name(), problem + " Resolve this, or add --skip-schemas."))
-                        .orElse(Map.of());
+                .findFirst()
+                .map(problem -> Map.of(copies.get(0).name(), problem + " Resolve this, or add --skip-schemas."))
+                .orElse(Map.of());
     }
 
     /** A stream that is copied again after a rejoin keeps the key that it had in this cluster. */
