@@ -3,6 +3,7 @@ package io.millrace.flink;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grpc.Context;
 import io.millrace.client.PreparedBatch;
@@ -71,6 +72,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The connector and the parts of the SDK that it relies on, against a real server. */
@@ -412,6 +414,53 @@ class ConnectorIT {
                         }
                     })
                     .hasStackTraceContaining(": 7 records in shardId-000000000002");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"earliest, false", "earliest, true", "latest, true"})
+    @Timeout(60)
+    void aCheckpointFixesTheStartOfAShardThatHasNotResponded(String start, boolean isRestored) throws Exception {
+        String stream = "silent-" + start + "-" + isRestored;
+        server.streams().create(stream, 1);
+        put(stream, numbered(0, 10));
+        var source = MillraceSource.of(
+                Map.of("endpoint", server.endpoint(), "stream", stream, "scan.start", start), new SimpleStringSchema());
+        var coordinator = new TestingSplitEnumeratorContext<ShardSplit>(1);
+        ShardSplit split;
+        try (var enumerator = source.createEnumerator(coordinator)) {
+            coordinator.registerReader(0, "localhost");
+            enumerator.start();
+            coordinator.triggerAllActions();
+            split = coordinator.getSplitAssignments().get(0).getAssignedSplits().getFirst();
+        }
+        if (isRestored) {
+            try (var reader = source.createReader(new TestingReaderContext())) {
+                reader.addSplits(List.of(split));
+                split = reader.snapshotState(1).getFirst();
+            }
+        }
+        if (start.equals("earliest")) {
+            expireAll(stream);
+        }
+        put(stream, numbered(10, 11));
+
+        var serializer = source.getSplitSerializer();
+        TestingReaderOutput<String> output = new TestingReaderOutput<>();
+        try (var reader = source.createReader(new TestingReaderContext())) {
+            reader.addSplits(List.of(serializer.deserialize(serializer.getVersion(), serializer.serialize(split))));
+            Throwable failure = catchThrowable(() -> {
+                while (output.getEmittedRecords().isEmpty()) {
+                    reader.isAvailable().get();
+                    reader.pollNext(output);
+                }
+            });
+            if (isRestored && start.equals("earliest")) {
+                assertThat(failure).hasStackTraceContaining(": 10 records in shardId-000000000000");
+            } else {
+                assertThat(failure).isNull();
+                assertThat(output.getEmittedRecords()).containsExactly("10");
+            }
         }
     }
 

@@ -25,8 +25,11 @@ class SqlExplorationTest extends ExplorationTest {
         return new Exploration(ENUMERATOR, ShardLineage.class, READER, COMMITTER, StateDirectory.class)
                 .world(SqlWorlds.CONTINUOUS, 1, 1000)
                 .world(SqlWorlds.BOUNDED, 1, 1000)
+                .world(SqlWorlds.LATEST, 1, 200)
+                .world(SqlWorlds.UNSPLIT, 1, 200)
                 .world(SqlWorlds.WITHOUT_CHECKPOINTS, 1, 200)
                 .world(SqlWorlds.STATE_DIRECTORY, 2, 0)
+                .replays(SqlWorlds.UNSPLIT, "job1: list #1=fail; job2: after a checkpoint #1=expire", "the job fails")
                 .lacks(
                         "Flink fences earlier attempts, and a lock keeps a second process from the state directory.",
                         Event.FREEZE,
@@ -47,7 +50,9 @@ class SqlExplorationTest extends ExplorationTest {
                 .finds(PlantedBug.in(SqlWorlds.WITHOUT_CHECKPOINTS, "children wait for a checkpoint that never comes")
                         .replacing(READER, "hasAllSplits || !hasCheckpoints", "hasAllSplits"))
                 .finds(PlantedBug.in(SqlWorlds.CONTINUOUS, "records expire unnoticed while a child waits")
-                        .replacing(ENUMERATOR, "listing.startOffsets.forEach(lineage::startAt);", ""))
+                        .replacing(ENUMERATOR, "listing.startOffsets.forEach(", "Map.<String, Long>of().forEach("))
+                .finds(PlantedBug.in(SqlWorlds.UNSPLIT, "records expire unnoticed before a shard's first response")
+                        .replacing(READER, "splits.values().forEach(split -> split.isProvisional = false);", ""))
                 .finds(PlantedBug.in(SqlWorlds.CONTINUOUS, "a shard expires unnoticed before it is listed")
                         .replacing(ShardLineage.class, "isFirst ? shards : withExpiredParents(shards)", "shards"))
                 .finds(PlantedBug.in(SqlWorlds.STATE_DIRECTORY, "a query resumes from a checkpoint that is not synced")

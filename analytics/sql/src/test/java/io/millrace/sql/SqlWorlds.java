@@ -9,6 +9,8 @@ import java.io.IOException;
 enum SqlWorlds implements World {
     CONTINUOUS,
     BOUNDED,
+    LATEST,
+    UNSPLIT,
     WITHOUT_CHECKPOINTS,
     STATE_DIRECTORY;
 

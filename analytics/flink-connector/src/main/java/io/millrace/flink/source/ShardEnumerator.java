@@ -98,7 +98,9 @@ final class ShardEnumerator implements SplitEnumerator<ShardSplit, ShardLineage>
         long uid = source.uid();
         List<ShardLineage.Listed> shards = source.shards(filter);
         return new Listing(
-                uid, shards, findsStarts ? StartOffsets.find(source, shards, MillraceSource.start(options)) : Map.of());
+                uid,
+                shards,
+                findsStarts ? StartOffsets.find(source, stream, shards, MillraceSource.start(options)) : Map.of());
     }
 
     private void listed(Listing listing, @Nullable Throwable failure, Set<String> covered) {
@@ -114,9 +116,9 @@ final class ShardEnumerator implements SplitEnumerator<ShardSplit, ShardLineage>
         if (lineage.isListed() && lineage.streamUid() != listing.streamUid) {
             throw MillraceSource.recreated(stream);
         }
-        lineage.listed(
-                listing.streamUid, listing.shards, MillraceSource.start(options).kind() == StartPosition.Kind.LATEST);
-        listing.startOffsets.forEach(lineage::startAt);
+        boolean startsAtLatest = MillraceSource.start(options).kind() == StartPosition.Kind.LATEST;
+        lineage.listed(listing.streamUid, listing.shards, startsAtLatest);
+        listing.startOffsets.forEach((shard, offset) -> lineage.startAt(shard, offset, startsAtLatest));
         expired.removeAll(covered);
         expiredAndListed.addAll(covered);
         assign();

@@ -130,10 +130,14 @@ public final class ShardLineage {
         return all.values();
     }
 
-    /** Sets the offset of a shard that has just been listed. */
-    void startAt(String shardId, long offset) {
-        Objects.requireNonNull(nodes.get(shardId)).split =
-                new ShardSplit(streamUid, shardId, offset, Long.MIN_VALUE, false, List.of());
+    /**
+     * Sets the offset of a shard that has just been listed. Retention may pass the oldest record at any moment, which must not fail
+     * a job that is just starting, so the offset is provisional unless the shard has to wait or starts at its end.
+     */
+    void startAt(String shardId, long offset, boolean startsAtLatest) {
+        Node node = Objects.requireNonNull(nodes.get(shardId));
+        ShardSplit split = new ShardSplit(streamUid, shardId, offset, Long.MIN_VALUE, false, List.of());
+        node.split = startsAtLatest || node.parents.stream().anyMatch(nodes::containsKey) ? split : split.provisional();
     }
 
     /** Takes note of a reader's splits. A restarted reader may report one that has been dropped. */

@@ -13,6 +13,9 @@ final class ShardProgress {
     long watermark;
     boolean ended;
     List<String> children;
+    /** Whether the offset is provisional, which ends with the first event or checkpoint. */
+    boolean isProvisional;
+
     /** Whether the enumerator may learn of the end. */
     boolean isEndConfirmed;
     /** The first checkpoint that contains the end. */
@@ -30,6 +33,7 @@ final class ShardProgress {
         watermark = split.watermark();
         ended = split.ended();
         children = split.children();
+        isProvisional = split.isProvisional();
         isEndConfirmed = ended;
         activeNanos = nowNanos;
     }
@@ -37,6 +41,7 @@ final class ShardProgress {
     /** Moves past an event, whose records have been emitted. */
     void advance(ShardEvent event) {
         offset = event.nextOffset();
+        isProvisional = false;
         if (!event.records().isEmpty()) {
             watermark = Math.max(watermark, event.records().get(0).arrivalMillis() - 1);
         } else if (event.completeBeforeMillis() > 0) {

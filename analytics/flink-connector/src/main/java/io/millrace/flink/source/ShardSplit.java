@@ -17,12 +17,31 @@ import org.apache.flink.core.memory.DataInputDeserializer;
  * @param ended whether the shard has been read to its end; the split is kept until its children are assigned
  * @param children the shards that continue it, once it has ended
  * @param start the value that {@code scan.start} had when the job first started, or empty to use the present one
+ * @param isProvisional whether the shard may start after the offset if its oldest records have just expired; never in a checkpoint
  */
 public record ShardSplit(
-        long streamUid, String shardId, long offset, long watermark, boolean ended, List<String> children, String start)
+        long streamUid,
+        String shardId,
+        long offset,
+        long watermark,
+        boolean ended,
+        List<String> children,
+        String start,
+        boolean isProvisional)
         implements SourceSplit, Serializable {
     public ShardSplit {
         children = List.copyOf(children);
+    }
+
+    public ShardSplit(
+            long streamUid,
+            String shardId,
+            long offset,
+            long watermark,
+            boolean ended,
+            List<String> children,
+            String start) {
+        this(streamUid, shardId, offset, watermark, ended, children, start, false);
     }
 
     public ShardSplit(
@@ -36,26 +55,32 @@ public record ShardSplit(
     }
 
     ShardSplit withWatermark(long time) {
-        return new ShardSplit(streamUid, shardId, offset, time, ended, children, start);
+        return new ShardSplit(streamUid, shardId, offset, time, ended, children, start, isProvisional);
     }
 
     ShardSplit reopened() {
-        return new ShardSplit(streamUid, shardId, offset, watermark, false, List.of(), start);
+        return new ShardSplit(streamUid, shardId, offset, watermark, false, List.of(), start, isProvisional);
     }
 
     ShardSplit withStart(String position) {
-        return new ShardSplit(streamUid, shardId, offset, watermark, ended, children, position);
+        return new ShardSplit(streamUid, shardId, offset, watermark, ended, children, position, isProvisional);
+    }
+
+    ShardSplit provisional() {
+        return new ShardSplit(streamUid, shardId, offset, watermark, ended, children, start, true);
     }
 
     /** Writes a split that no other data follows, together with its start. */
     void writeAlone(DataOutput out) throws IOException {
         write(out);
         out.writeUTF(start);
+        out.writeBoolean(isProvisional);
     }
 
     static ShardSplit readAlone(DataInputDeserializer in) throws IOException {
         ShardSplit split = read(in);
-        return in.available() > 0 ? split.withStart(in.readUTF()) : split;
+        split = in.available() > 0 ? split.withStart(in.readUTF()) : split;
+        return in.available() > 0 && in.readBoolean() ? split.provisional() : split;
     }
 
     void write(DataOutput out) throws IOException {

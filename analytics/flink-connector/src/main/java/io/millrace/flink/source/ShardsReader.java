@@ -262,7 +262,7 @@ final class ShardsReader<T> implements SourceReader<T, ShardSplit> {
 
     private void checkExpiry(ShardEvent event, ShardProgress split) {
         boolean isGone = event.status() == ShardEvent.Status.EXPIRED && split.offset != ShardEvent.UNKNOWN_OFFSET;
-        if (event.missedRecords() == 0 && !isGone) {
+        if (split.isProvisional || (event.missedRecords() == 0 && !isGone)) {
             return;
         }
         expiredRecords.inc(event.missedRecords());
@@ -323,6 +323,7 @@ final class ShardsReader<T> implements SourceReader<T, ShardSplit> {
 
     @Override
     public List<ShardSplit> snapshotState(long checkpointId) {
+        splits.values().forEach(split -> split.isProvisional = false);
         splits.values().stream()
                 .filter(split -> split.ended)
                 .forEach(split -> split.endCheckpoint = Math.min(split.endCheckpoint, checkpointId));

@@ -3,55 +3,53 @@ package io.millrace.flink.source;
 import io.millrace.client.ShardEvent;
 import io.millrace.client.ShardSetReader;
 import io.millrace.client.StartPosition;
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Finds the offsets at which the shards of the first listing start that wait for a parent. If a reader resolved the start
- * position when it gets such a shard, it could not tell that records have expired in the meantime.
+ * Finds the offsets at which the shards of the first listing start. If a reader resolved the start position, a checkpoint could lack
+ * it. The shard would then start later, without a sign of the records that have expired or, with "latest", arrived in the meantime.
  */
 final class StartOffsets {
+    private static final Logger LOG = LoggerFactory.getLogger(StartOffsets.class);
     private static final long BUFFER_BYTES = 8L * 1024 * 1024;
-    private static final long TIMEOUT_SECONDS = 30;
+    private static final long WARNING_SECONDS = 30;
 
     private StartOffsets() {}
 
-    /** Blocks until each of those shards has responded. One that has expired gets {@link ShardEvent#UNKNOWN_OFFSET}. */
-    static Map<String, Long> find(SourceStream source, List<ShardLineage.Listed> shards, StartPosition start)
+    /** Blocks until each shard that will be read has responded. One that has expired gets {@link ShardEvent#UNKNOWN_OFFSET}. */
+    static Map<String, Long> find(
+            SourceStream source, String stream, List<ShardLineage.Listed> shards, StartPosition start)
             throws InterruptedException, ExecutionException {
-        Set<String> listed = shards.stream().map(ShardLineage.Listed::shardId).collect(Collectors.toSet());
-        List<String> waiting = shards.stream()
-                .filter(shard -> shard.parents().stream().anyMatch(listed::contains))
+        NavigableSet<String> silent = shards.stream()
+                .filter(shard -> shard.open() || start.kind() != StartPosition.Kind.LATEST)
                 .map(ShardLineage.Listed::shardId)
-                .toList();
-        // No shard waits with "latest", and a time in the future has no offset yet.
-        if (waiting.isEmpty()
-                || start.kind() == StartPosition.Kind.LATEST
-                || start.timestampMillis() > source.environment().time().wallMillis()) {
-            return Map.of();
-        }
+                .collect(Collectors.toCollection(TreeSet::new));
         Map<String, Long> offsets = new HashMap<>();
         try (ShardSetReader reader = source.reader(BUFFER_BYTES)) {
-            waiting.forEach(shard -> reader.add(shard, start));
-            while (offsets.size() < waiting.size()) {
-                reader.available().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-                Optional<ShardEvent> first = reader.poll();
-                if (first.isPresent()) {
-                    offsets.put(first.get().shardId(), offset(first.get()));
-                    reader.remove(first.get().shardId());
+            silent.forEach(shard -> reader.add(shard, start));
+            while (!silent.isEmpty()) {
+                try {
+                    reader.available().get(WARNING_SECONDS, TimeUnit.SECONDS);
+                } catch (TimeoutException e) {
+                    // Starting over would move "latest" in the shards that have responded.
+                    LOG.warn("The query cannot start until {} of stream {} responds", silent.first(), stream);
                 }
+                reader.poll().ifPresent(first -> {
+                    offsets.put(first.shardId(), offset(first));
+                    silent.remove(first.shardId());
+                    reader.remove(first.shardId());
+                });
             }
-        } catch (TimeoutException e) {
-            throw new MillraceException(ErrorCode.TIMEOUT, "a child shard does not respond");
         }
         return offsets;
     }

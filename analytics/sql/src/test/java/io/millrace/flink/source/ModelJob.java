@@ -26,7 +26,7 @@ final class ModelJob implements SplitEnumeratorContext<ShardSplit>, AutoCloseabl
 
     /** A complete checkpoint. */
     @SuppressWarnings("ArrayRecordComponent") // Checkpoints are never compared.
-    record Checkpoint(long id, byte[] lineage, List<ModelTask.State> tasks) {}
+    record Checkpoint(long id, boolean isListed, byte[] lineage, List<ModelTask.State> tasks) {}
 
     private record Assignment(int task, List<ShardSplit> splits) {}
 
@@ -130,7 +130,9 @@ final class ModelJob implements SplitEnumeratorContext<ShardSplit>, AutoCloseabl
     /** A task gets the events that precede the enumerator's snapshot before its own snapshot, and all others after it. */
     void checkpoint() throws IOException, InterruptedException {
         long id = ++checkpoints;
-        byte[] lineage = LINEAGE.serialize(enumerator.snapshotState(id));
+        ShardLineage state = enumerator.snapshotState(id);
+        boolean isListed = state.isListed();
+        byte[] lineage = LINEAGE.serialize(state);
         int assignments = uncheckpointed.size();
         tasks.values().forEach(ModelTask::receive);
         if (run.flips(Event.DELAY, "barrier")) {
@@ -143,7 +145,7 @@ final class ModelJob implements SplitEnumeratorContext<ShardSplit>, AutoCloseabl
         if (run.flips(Event.FAIL, "checkpoint")) {
             return;
         }
-        world.checkpoint = new Checkpoint(id, lineage, states);
+        world.checkpoint = new Checkpoint(id, isListed, lineage, states);
         uncheckpointed.subList(0, assignments).clear();
         enumerator.notifyCheckpointComplete(id);
         for (int index = 0; index < parallelism; index++) {

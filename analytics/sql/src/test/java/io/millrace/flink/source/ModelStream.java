@@ -125,6 +125,9 @@ final class ModelStream implements SourceStream {
 
     /** Gives one record at a time, and the status of a shard that has no more once per instant. */
     private final class ModelReader implements ShardSetReader {
+        /** The end of the shard at its first response. */
+        private static final long LATEST = -2;
+
         private final long streamUid = uid;
         private final Map<String, Long> offsets = new TreeMap<>();
         private final Map<String, Long> reportedAt = new HashMap<>();
@@ -136,7 +139,7 @@ final class ModelStream implements SourceStream {
 
         @Override
         public void add(String shardId, StartPosition start) {
-            add(shardId, ShardEvent.UNKNOWN_OFFSET);
+            add(shardId, start.kind() == StartPosition.Kind.LATEST ? LATEST : ShardEvent.UNKNOWN_OFFSET);
         }
 
         @Override
@@ -168,10 +171,11 @@ final class ModelStream implements SourceStream {
         private ShardEvent next(String id, long offset) {
             Shard shard = shards.get(id);
             if (shard == null) {
-                return new ShardEvent(id, List.of(), offset, 0, 0, ShardEvent.Status.EXPIRED, List.of());
+                long last = Math.max(offset, ShardEvent.UNKNOWN_OFFSET);
+                return new ShardEvent(id, List.of(), last, 0, 0, ShardEvent.Status.EXPIRED, List.of());
             }
-            int at = (int) Math.max(offset, shard.oldest);
-            long missed = offset == ShardEvent.UNKNOWN_OFFSET ? 0 : at - offset;
+            int at = offset == LATEST ? shard.records.size() : (int) Math.max(offset, shard.oldest);
+            long missed = offset < 0 ? 0 : at - offset;
             if (at == shard.records.size()) {
                 ShardEvent.Status status =
                         shard.children.isEmpty() ? ShardEvent.Status.CAUGHT_UP : ShardEvent.Status.ENDED;

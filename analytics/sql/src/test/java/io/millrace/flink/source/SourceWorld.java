@@ -27,10 +27,13 @@ public final class SourceWorld {
     private static final int ROUNDS = 6;
     private static final int RECOVERY_ROUNDS = 30;
 
-    /** How the job is configured. */
+    /** How the job and its stream are configured. */
     public enum Kind {
         CONTINUOUS,
         BOUNDED,
+        LATEST,
+        /** No waiting child reports an expiry that its parent has missed. */
+        UNSPLIT,
         WITHOUT_CHECKPOINTS
     }
 
@@ -51,6 +54,7 @@ public final class SourceWorld {
     private ModelJob job;
     private int parallelism = 2;
     private boolean hasEnded;
+    private boolean hasLateRecords;
 
     public SourceWorld(Run run, Kind kind) {
         this.run = run;
@@ -59,6 +63,7 @@ public final class SourceWorld {
         stream = new ModelStream(run, clock);
         sink = new ModelSink(run, clock.timers());
         options.set(MillraceOptions.BOUNDED, kind == Kind.BOUNDED);
+        options.set(MillraceOptions.START, kind == Kind.LATEST ? "latest" : "earliest");
     }
 
     boolean hasCheckpoints() {
@@ -75,7 +80,7 @@ public final class SourceWorld {
         offerEvents();
         write("a1");
         write("b2");
-        if (hasCheckpoints()) {
+        if (hasCheckpoints() && kind != Kind.UNSPLIT) {
             stream.reshard();
         }
         write("a3");
@@ -84,7 +89,8 @@ public final class SourceWorld {
             if (kind == Kind.CONTINUOUS && round == 2) {
                 stream.reshard();
             }
-            if (kind != Kind.BOUNDED && round == 2) {
+            if (kind == Kind.LATEST ? hasPosition() && !hasLateRecords : kind != Kind.BOUNDED && round == 2) {
+                hasLateRecords = true;
                 write("b5");
                 write("a6");
             }
@@ -104,11 +110,15 @@ public final class SourceWorld {
         return kind == Kind.BOUNDED || !sink.stored().containsAll(owed);
     }
 
+    /** Until a checkpoint has the shards, the job starts at whatever the stream has. */
+    private boolean hasPosition() {
+        return checkpoint != null && checkpoint.isListed();
+    }
+
     private void offerEvents() {
         run.offer(Event.RESHARD, 2, () -> true, stream::reshard);
         if (hasCheckpoints()) {
-            // Until the job has a position, it starts at whatever the stream has.
-            BooleanSupplier hasPosition = () -> !sink.stored().isEmpty();
+            BooleanSupplier hasPosition = this::hasPosition;
             run.offer(Event.EXPIRE, 1, hasPosition, () -> cause("expired", stream::expireRecords));
             run.offer(Event.EXPIRE, "shards", 1, hasPosition, () -> cause("expired", stream::expireClosedShards));
             run.offer(Event.EXPIRE, "producers", 1, () -> true, () -> cause("can no longer tell", sink::forget));
@@ -123,6 +133,9 @@ public final class SourceWorld {
 
     private void write(String record) {
         stream.write(record);
+        if (kind == Kind.LATEST && !hasLateRecords) {
+            return;
+        }
         owed.add(record.toUpperCase(Locale.ROOT));
         oracle.acknowledged(record.toUpperCase(Locale.ROOT), record.charAt(0));
     }
@@ -143,6 +156,7 @@ public final class SourceWorld {
                 job = new ModelJob(this, parallelism);
                 job.start();
             }
+            run.call("after a checkpoint", Call.SAFE, () -> true, IllegalStateException::new);
             job.step();
             job.step();
             run.call("between checkpoints", Call.SAFE, () -> true, IllegalStateException::new);
