@@ -79,10 +79,16 @@ public final class CommandFiles {
         for (int i = 0; i < lines.size(); i++) {
             String place = file + ":" + (i + 1);
             String text = lines.get(i).strip();
-            while (text.endsWith("\\") && !text.startsWith("#") && i + 1 < lines.size()) {
+            List<Integer> joints = new ArrayList<>();
+            while (text.endsWith("\\") && i + 1 < lines.size()) {
+                joints.add(text.length() - 1);
                 text = text.substring(0, text.length() - 1) + lines.get(++i).stripTrailing();
             }
-            List<String> words = words(text, place).stream()
+            List<String> written = new ArrayList<>();
+            int end = readWords(text, written, place);
+            // A comment ends with its own line, so a backslash in it must not hide the next one.
+            i -= (int) joints.stream().filter(joint -> joint > end).count();
+            List<String> words = written.stream()
                     .dropWhile(word -> word.equals("millrace") || word.equals("./millrace"))
                     .map(word -> word.startsWith("./")
                             ? file.resolveSibling(word.substring(2)).toString()
@@ -95,8 +101,8 @@ public final class CommandFiles {
         return commands;
     }
 
-    private static List<String> words(String line, String place) {
-        List<String> words = new ArrayList<>();
+    /** Returns the position of the comment, or else the end. */
+    private static int readWords(String line, List<String> words, String place) {
         int at = 0;
         while (at < line.length() && line.charAt(at) != '#') {
             if (Character.isWhitespace(line.charAt(at))) {
@@ -107,7 +113,7 @@ public final class CommandFiles {
                 words.add(word.toString());
             }
         }
-        return words;
+        return at;
     }
 
     /** Returns the position after the word. */

@@ -45,6 +45,30 @@ class CommandFilesTest {
         assertThatThrownBy(this::words).hasMessageContaining("b.millrace");
     }
 
+    @Test
+    void aCommentEndsWithItsLineAlthoughThatEndsInABackslash() throws IOException {
+        write("root/a.millrace", """
+                topic create a \\
+                  # --partitions 3 \\
+                  --config cleanup.policy=compact
+                topic create b # see C:\\
+                topic create c \\
+                  --config 'x=#' \\
+                  --wait
+                # topic create d \\
+                topic create e
+                """);
+
+        assertThat(CommandFiles.read(parent.resolve("root")))
+                .map(line -> line.place().replaceFirst(".*:", "") + " " + String.join(" ", line.words()))
+                .containsExactly(
+                        "1 topic create a",
+                        "3 --config cleanup.policy=compact",
+                        "4 topic create b",
+                        "5 topic create c --config x=# --wait",
+                        "9 topic create e");
+    }
+
     private List<String> words() throws IOException {
         return CommandFiles.read(parent.resolve("root")).stream()
                 .flatMap(line -> line.words().stream())
