@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.api.connector.source.Boundedness;
@@ -32,6 +33,7 @@ import org.apache.flink.table.api.config.TableConfigOptions;
 /** The operators that Flink has planned for a statement, before they are submitted. */
 final class JobOperators {
     private static final int MAX_LABEL_LENGTH = 200;
+    private static final Pattern UNCOUNTED = Pattern.compile("TemporalSort\\(|IntervalJoin\\(.*isRowTime=true");
 
     private final StreamGraph graph;
     private final List<StreamNode> nodes;
@@ -146,7 +148,17 @@ final class JobOperators {
 
     /** Returns whether an operator with state depends on watermarks other than those of the arrival time, which no row can be behind. */
     boolean mayDropLateRows() {
-        return nodes.stream()
+        return hasOwnWatermarks(nodes.stream());
+    }
+
+    /** Returns whether such an operator is one that has no metric for its late rows. */
+    boolean mayDropUncountedRows() {
+        return hasOwnWatermarks(
+                nodes.stream().filter(node -> UNCOUNTED.matcher(plan(node)).lookingAt()));
+    }
+
+    private boolean hasOwnWatermarks(Stream<StreamNode> operators) {
+        return operators
                 .filter(node -> role(node) == Role.KEYED)
                 .flatMap(this::upstream)
                 .flatMap(node -> source(node).stream())

@@ -26,7 +26,11 @@ final class QueryMetrics implements MetricReporter, Scheduled {
     private static final Duration MAX_STALL = Duration.ofMinutes(1);
     private static final String SOURCE = "Source: ";
     private static final String READ = "numRecordsIn";
-    private static final String LATE = "numLateRecordsDropped";
+
+    /** A window join counts each of its sides. */
+    private static final List<String> LATE =
+            List.of("numLateRecordsDropped", "leftNumLateRecordsDropped", "rightNumLateRecordsDropped");
+
     private static final String LAG = "millisBehindLatest";
     private static final String SILENCE = "millisSinceLastRead";
     private static final String CHECKPOINTS = "numberOfCompletedCheckpoints";
@@ -99,7 +103,13 @@ final class QueryMetrics implements MetricReporter, Scheduled {
 
     /** Returns how many rows all jobs so far have dropped because their window had closed. */
     synchronized long lateRows() {
-        return values(LATE).sum() + ended.getOrDefault(LATE, 0L);
+        return sum(LATE);
+    }
+
+    private long sum(List<String> names) {
+        return names.stream()
+                .mapToLong(name -> values(name).sum() + ended.getOrDefault(name, 0L))
+                .sum();
     }
 
     /** Flink calls this every ten seconds. */
@@ -138,10 +148,7 @@ final class QueryMetrics implements MetricReporter, Scheduled {
     synchronized String page() {
         StringBuilder page = new StringBuilder();
         for (Total total : TOTALS) {
-            long sum = total.parts.stream()
-                    .mapToLong(part -> values(part).sum() + ended.getOrDefault(part, 0L))
-                    .sum();
-            family(page, total.name + "_total", "counter", total.help, Map.of("", sum));
+            family(page, total.name + "_total", "counter", total.help, Map.of("", sum(total.parts)));
         }
         Map<String, Double> lags = new TreeMap<>();
         running.forEach((metric, origin) -> {

@@ -113,6 +113,11 @@ final class Session implements AutoCloseable {
                     SqlFailure.USAGE,
                     "with its own WATERMARK, this statement can drop late rows, and only the metrics of the Flink cluster would show that. Add --drop-late-rows to accept it.");
         }
+        if (!setup.mayDropLateRows && job.mayDropUncountedRows()) {
+            throw new SqlFailure(
+                    SqlFailure.USAGE,
+                    "with its own WATERMARK, an interval join or an ORDER BY can drop late rows, and Flink does not count them. Add --drop-late-rows to accept that.");
+        }
         job.guardExpressions();
         if (resumption != null) {
             resumption.prepare(job);
@@ -126,17 +131,11 @@ final class Session implements AutoCloseable {
         try {
             switch (statement.kind()) {
                 case QUERY -> query(statement);
-                case JOB -> job(statement);
+                case JOB -> job(statement, lateBefore);
                 case SETTING -> set(statement);
                 case OTHER -> other(statement);
             }
-            long late = setup.lateRows.getAsLong() - lateBefore;
-            if (late > 0 && !isCanceled && !setup.mayDropLateRows) {
-                throw new SqlFailure(
-                        SqlFailure.FAILED,
-                        "the result is incomplete, because rows arrived after their window had closed. It lacks " + late
-                                + " of them. Give the WATERMARK a longer delay, or add --drop-late-rows to accept that.");
-            }
+            requireComplete(setup.lateRows.getAsLong() - lateBefore);
             return 0;
         } catch (InterruptedException e) {
             return fail(new SqlFailure(SqlFailure.INTERRUPTED, "canceled"), statement);
@@ -149,6 +148,15 @@ final class Session implements AutoCloseable {
             resumption = null;
             lacksState = false;
             repeatsOutput = false;
+        }
+    }
+
+    private void requireComplete(long lateRows) {
+        if (lateRows > 0 && !isCanceled && !setup.mayDropLateRows) {
+            throw new SqlFailure(
+                    SqlFailure.FAILED,
+                    "the result is incomplete, because rows arrived after their window had closed. It lacks " + lateRows
+                            + " of them. Give the WATERMARK a longer delay, or add --drop-late-rows to accept that.");
         }
     }
 
@@ -205,11 +213,13 @@ final class Session implements AutoCloseable {
         }
     }
 
-    private void job(Statement statement) throws IOException, InterruptedException, ExecutionException {
+    private void job(Statement statement, long lateBefore)
+            throws IOException, InterruptedException, ExecutionException {
         Map<String, String> configuration = new HashMap<>(FlinkSettings.job());
         StateDirectory state = setup.state.orElse(null);
         if (state != null && state.isFinished()) {
             notices.progress("The query has already finished");
+            requireComplete(state.lateRows());
             return;
         }
         Path temporary = state == null && setup.isEmbedded() ? Files.createTempDirectory("millrace-sql-") : null;
@@ -233,6 +243,7 @@ final class Session implements AutoCloseable {
             await(job);
             if (state != null) {
                 state.markFinished();
+                state.recordLateRows(setup.lateRows.getAsLong() - lateBefore);
             }
             notices.progress("Finished");
         } finally {

@@ -168,6 +168,19 @@ final class StateDirectory implements AutoCloseable {
         DurableFiles.replace(directory.resolve("finished"), new byte[0]);
     }
 
+    /** Notes how many rows the finished query has dropped, so that a repeated command does not report a success. */
+    void recordLateRows(long rows) throws IOException {
+        if (rows > 0) {
+            DurableFiles.replace(
+                    directory.resolve("late-rows"), Long.toString(rows).getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    long lateRows() throws IOException {
+        Path file = directory.resolve("late-rows");
+        return Files.exists(file) ? Long.parseLong(Files.readString(file)) : 0;
+    }
+
     /** Returns a hook that marks the directory before Flink deletes the checkpoints, so that a crash leaves one or the other. */
     JobStatusHook finishMarker() {
         return new FinishMarker(directory.toString());

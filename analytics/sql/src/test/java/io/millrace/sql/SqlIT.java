@@ -36,6 +36,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command, run in this JVM against a real server. */
@@ -434,6 +435,48 @@ class SqlIT {
         assertThat(server.streams().texts("counted"))
                 .as("the last window of each run")
                 .containsExactly("{\"n\":1}", "{\"n\":1}");
+    }
+
+    @Test
+    void theLateRowsOfAWindowJoinFailEveryRunWithItsState(@TempDir Path state) {
+        String insert = tardyTable("joined") + """
+                INSERT INTO `joined-out` (t) SELECT a.t
+                FROM (SELECT * FROM TUMBLE(TABLE v, DESCRIPTOR(t), INTERVAL '1' MINUTE)) a
+                JOIN (SELECT * FROM TUMBLE(TABLE v, DESCRIPTOR(t), INTERVAL '1' MINUTE)) b
+                ON a.window_start = b.window_start AND a.window_end = b.window_end""";
+
+        assertThat(error(insert, "--once", "--state", state.toString())).contains("lacks 2 of them");
+        assertThat(error(insert, "--once", "--state", state.toString())).contains("lacks 2 of them");
+        ok(insert, "--once", "--state", state.toString(), "--drop-late-rows");
+        assertThat(server.streams().texts("joined-out")).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "sorted; SELECT t FROM v ORDER BY t",
+                "paired; SELECT a.t FROM v a JOIN v b ON a.t BETWEEN b.t - INTERVAL '1' SECOND AND b.t"
+            })
+    void lateRowsThatFlinkDoesNotCountMustBeAccepted(String stream, String query) {
+        String insert = tardyTable(stream) + "INSERT INTO `" + stream + "-out` (t) " + query;
+
+        ok(insert, "--once", "--no-state", "--drop-late-rows");
+        assertThat(server.streams().texts(stream + "-out")).hasSize(2);
+        assertThat(new Sql(server, insert, "--once", "--no-state").fails(SqlFailure.USAGE))
+                .contains("does not count them", "--drop-late-rows");
+    }
+
+    /** Defines the table {@code v}, whose third row is late. */
+    private static String tardyTable(String stream) {
+        server.streams().create(stream, 1);
+        server.streams().create(stream + "-out", 1, "t timestamp");
+        Stream.of("10:07", "10:08", "10:05")
+                .forEach(time -> server.streams().put(stream, "k", "{\"t\":\"2026-05-17 " + time + ":00\"}"));
+        return """
+                CREATE TABLE v (t TIMESTAMP(3), WATERMARK FOR t AS t - INTERVAL '1' SECOND)
+                WITH ('stream' = '%s', 'scan.watermark.emit.strategy' = 'on-event');
+                """.formatted(stream);
     }
 
     @Test
