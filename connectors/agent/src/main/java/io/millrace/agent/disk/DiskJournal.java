@@ -17,6 +17,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -207,6 +208,13 @@ public final class DiskJournal implements Journal {
     private void begin() throws IOException {
         byte[] json = json(new ArrayList<>(files.values()), List.of());
         ByteBuffer[] all = change(json, batch.length, batch, rest);
+        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            // The batches have the lines of logs that other accounts may not be allowed to read.
+            Path temporary = DurableFiles.temporary(file);
+            Files.deleteIfExists(temporary);
+            Files.createFile(
+                    temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")));
+        }
         DurableFiles.replace(file, bytes(all));
         closeFile();
         FileChannel fresh = FileChannel.open(file, StandardOpenOption.WRITE);

@@ -8,11 +8,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.agent.config.AgentConfigReader;
 import io.millrace.agent.config.FlowConfig;
 import io.millrace.agent.disk.DiskJournal;
+import io.millrace.common.file.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,6 +86,16 @@ class ReleasedJournalTest {
             assertThat(rewritten.load()).isPresent();
         }
         assertThat(members(firstEntry())).isEqualTo(members(released));
+    }
+
+    @Test
+    void otherAccountsCanNoLongerReadItsLines() throws IOException {
+        Files.setPosixFilePermissions(journal, PosixFilePermissions.fromString("rw-r--r--"));
+        Files.copy(journal, DurableFiles.temporary(journal));
+        try (DiskJournal rewritten = new DiskJournal(journal)) {
+            assertThat(rewritten.load()).isPresent();
+        }
+        assertThat(Files.getPosixFilePermissions(journal)).isSubsetOf(PosixFilePermissions.fromString("rw-r-----"));
     }
 
     private JsonNode firstEntry() throws IOException {
