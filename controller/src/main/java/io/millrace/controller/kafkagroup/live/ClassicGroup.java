@@ -40,6 +40,8 @@ public final class ClassicGroup extends Membership {
 
     private long phaseEnd;
     private long earliestJoinEnd;
+    /** Until when a rebalance waits for the offered IDs to be used. */
+    private long offersAwaitedUntil;
 
     /**
      * A request to join.
@@ -94,6 +96,7 @@ public final class ClassicGroup extends Membership {
         check(request, old, capacity);
         if (given.getId().isEmpty() && given.getInstanceId().isEmpty() && request.confirmId()) {
             offeredIds.put(newId, now + given.getSessionTimeoutMillis());
+            offersAwaitedUntil = now + KafkaGroupLimits.OFFERED_ID_WAIT_MILLIS;
             throw GroupError.MEMBER_ID_REQUIRED.because("Join again with the member ID " + newId + ".");
         }
         KafkaMemberState member = given.toBuilder()
@@ -348,7 +351,9 @@ public final class ClassicGroup extends Membership {
         if (!isIn(KafkaGroupPhase.KAFKA_GROUP_JOINING)) {
             return;
         }
-        boolean complete = waiting.size() == members().size() && offeredIds.isEmpty() && now >= earliestJoinEnd;
+        boolean complete = waiting.size() == members().size()
+                && (offeredIds.isEmpty() || now >= offersAwaitedUntil)
+                && now >= earliestJoinEnd;
         if (!complete && !members().isEmpty() && now < phaseEnd) {
             return;
         }

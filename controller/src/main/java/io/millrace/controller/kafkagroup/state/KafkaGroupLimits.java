@@ -19,6 +19,9 @@ public final class KafkaGroupLimits {
     /** How long the first rebalance of a group waits for another member, so that those that start together share it. */
     public static final int INITIAL_REBALANCE_DELAY_MILLIS = 500;
 
+    /** How long a rebalance waits for a consumer that has been given its ID. It joins at once, unless the response was lost. */
+    public static final int OFFERED_ID_WAIT_MILLIS = 3_000;
+
     /** Added to sessions after a failover. A client notices a silent broker only after its session timeout. */
     public static final int FAILOVER_GRACE_MILLIS = 10_000;
 

@@ -247,6 +247,25 @@ class ClassicGroupTest {
     }
 
     @Test
+    void anIdThatNobodyUsesDoesNotDelayTheGroupForAWholeSession() {
+        KafkaMemberState.Builder patient = member("").setSessionTimeoutMillis(120_000);
+        var confirmed = new ClassicGroup.Join(patient.build(), "consumer", true, true);
+        for (String id : List.of("lost", "ann")) {
+            assertThat(rig.errorOf(() -> rig.coordinator.join(G, confirmed, id, "")))
+                    .isEqualTo(GroupError.MEMBER_ID_REQUIRED);
+        }
+        var ann = rejoin("ann");
+        rig.pass(Duration.ofSeconds(1));
+        assertThat(ann).as("waits for the other consumer to join").isNotDone();
+        rig.pass(Duration.ofSeconds(3));
+        assertThat(rig.answer(ann).orElseThrow().members()).hasSize(1);
+
+        var slow = rejoin("lost");
+        assertThat(rig.answer(rejoin("ann")).orElseThrow().members()).hasSize(2);
+        assertThat(rig.answer(slow)).isPresent();
+    }
+
+    @Test
     void theMembersVoteForAProtocolThatAllSupport() {
         var ann = join(member("", "sticky", "range", "own"), "ann");
         var unusedBob = join(member("", "own", "range", "sticky"), "bob");
