@@ -166,7 +166,7 @@ public final class KafkaGroupRequests {
 
     public static KafkaGroupCommand commit(CommitOffsetsRequest request, MetadataImage image) {
         KafkaMemberState.Builder member = member(request.getMember());
-        boolean fenced = request.getGeneration() < 0 && image.cluster().allows(FeatureLevels.FENCED_RESETS);
+        boolean fenced = image.cluster().allows(FeatureLevels.FENCED_RESETS);
         KafkaGroupCommand command = KafkaGroupCommand.newBuilder()
                 .setGroup(groupName(request.getGroupName()))
                 .addAllCopies(request.getCopiesList())

@@ -135,6 +135,25 @@ class GroupResetIT {
     }
 
     @Test
+    void anOlderConnectionReplacesAnOffsetOnlyIfItsClientIsKnownToWait() throws Exception {
+        int port = cluster.config(0).kafka().port();
+        try (RawClient first = new RawClient(port);
+                RawClient second = new RawClient(port)) {
+            assertThat(first.send(Requests.commit("late", ORDERS, 0, 1, ""), 8)).isPresent();
+            assertThat(second.send(Requests.commit("late", ORDERS, 0, 2, ""), 8))
+                    .isPresent();
+            assertThat(first.send(Requests.commit("late", ORDERS, 0, 3, ""), 8)).isPresent();
+            assertThat(committed("late")).containsEntry(0, 3L);
+
+            // The second copy hides whether the client has closed the connection behind it.
+            var late = second.send(Requests.commit("late", ORDERS, 0, 9, ""), 8, 2);
+
+            assertThat(late).as("the response on a closed connection").isEmpty();
+            assertThat(committed("late")).containsEntry(0, 3L);
+        }
+    }
+
+    @Test
     void anUndoRestoresMetadataAndRejectsATopicThatWasCreatedAgain() throws Exception {
         TopicPartition partition = new TopicPartition("reset-again", 0);
         Runnable create = () -> {

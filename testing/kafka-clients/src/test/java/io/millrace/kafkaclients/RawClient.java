@@ -56,9 +56,14 @@ final class RawClient implements AutoCloseable {
 
     /** Returns the response, or empty if the server closed the connection. The next request then opens a new one. */
     Optional<ApiMessage> send(ApiMessage request, int version) {
+        return send(request, version, 1);
+    }
+
+    /** Sends copies of a request in one write, and returns the response to the first. */
+    Optional<ApiMessage> send(ApiMessage request, int version, int copies) {
         RequestHeader header =
                 new RequestHeader(ApiKeys.forId(request.apiKey()), (short) version, clientId, ++correlationId);
-        return send(RequestUtils.serialize(header.data(), header.headerVersion(), request, (short) version))
+        return send(RequestUtils.serialize(header.data(), header.headerVersion(), request, (short) version), copies)
                 .map(response ->
                         AbstractResponse.parseResponse(response, header).data());
     }
@@ -70,16 +75,20 @@ final class RawClient implements AutoCloseable {
 
     /** Sends a frame, to which this adds the length. */
     Optional<ByteBuffer> send(ByteBuffer frame) {
+        return send(frame, 1);
+    }
+
+    private Optional<ByteBuffer> send(ByteBuffer frame, int copies) {
+        ByteBuffer bytes = ByteBuffer.allocate(copies * (4 + frame.remaining()));
+        while (bytes.hasRemaining()) {
+            bytes.putInt(frame.remaining()).put(frame.duplicate());
+        }
         try {
             if (socket == null) {
                 socket = new Socket(InetAddress.getLoopbackAddress(), port);
                 socket.setSoTimeout(40_000);
             }
-            socket.getOutputStream()
-                    .write(ByteBuffer.allocate(4 + frame.remaining())
-                            .putInt(frame.remaining())
-                            .put(frame)
-                            .array());
+            socket.getOutputStream().write(bytes.array());
             DataInputStream in = new DataInputStream(socket.getInputStream());
             return Optional.of(ByteBuffer.wrap(in.readNBytes(in.readInt())));
         } catch (java.net.SocketTimeoutException e) {

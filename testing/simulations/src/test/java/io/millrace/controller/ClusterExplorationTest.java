@@ -3,6 +3,7 @@ package io.millrace.controller;
 import io.millrace.controller.balance.StalledMoves;
 import io.millrace.controller.balance.command.RelocationHandlers;
 import io.millrace.controller.cluster.TimeKeeper;
+import io.millrace.controller.kafkagroup.command.KafkaGroupHandler;
 import io.millrace.controller.log.LatestOffsets;
 import io.millrace.controller.process.ProcessSteps;
 import io.millrace.controller.stream.command.DeleteStreamHandler;
@@ -27,6 +28,7 @@ class ClusterExplorationTest extends ExplorationTest {
                 .world(ClusterWorlds.STARTS, 1, 20)
                 .world(ClusterWorlds.NAMES, 1, 20)
                 .world(ClusterWorlds.PURGES, 1, 10)
+                .world(ClusterWorlds.COMMITS, 1, 10)
                 .world(ClusterWorlds.GROWTH, 1, 30)
                 .world(ClusterWorlds.DRAIN, 0, 50)
                 .world(ClusterWorlds.DEAD_SOURCE, 0, 50)
@@ -52,6 +54,8 @@ class ClusterExplorationTest extends ExplorationTest {
                                 "false"))
                 .finds(PlantedBug.in(ClusterWorlds.NAMES, "a new stream does not fence its name against late metadata")
                         .replacing(ProcessSteps.class, "calls.addAll(fences(former, deletion(former, it.id())))", "{}"))
+                .finds(PlantedBug.in(ClusterWorlds.COMMITS, "a late commit replaces a later one")
+                        .replacing(KafkaGroupHandler.class, "fenceLaterOffsets(existing(name), commit);", ""))
                 .finds(PlantedBug.in(ClusterWorlds.GROWTH, "an empty voter waits for a leader that needs its vote")
                         .replacing(Admission.class, "floor.isPresent()", "false"))
                 .finds(PlantedBug.in(ClusterWorlds.DEAD_SOURCE, "an abandoned move waits for its dead source")

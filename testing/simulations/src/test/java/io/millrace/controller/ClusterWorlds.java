@@ -8,6 +8,7 @@ enum ClusterWorlds implements World {
     STARTS,
     NAMES,
     PURGES,
+    COMMITS,
     GROWTH,
     DRAIN,
     DEAD_SOURCE;
@@ -18,6 +19,7 @@ enum ClusterWorlds implements World {
             case STARTS -> new StartWorld(run).play();
             case NAMES -> new NameWorld(run).play();
             case PURGES -> new NameWorld(run).purge();
+            case COMMITS -> new CommitWorld(run).play();
             case GROWTH -> new MemberWorld(run).grow();
             case DRAIN -> new MemberWorld(run).drain(false);
             case DEAD_SOURCE -> new MemberWorld(run).drain(true);

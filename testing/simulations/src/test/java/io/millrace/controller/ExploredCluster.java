@@ -111,6 +111,10 @@ final class ExploredCluster {
         return controller.stateMachine().coordination();
     }
 
+    long wallMillis() {
+        return machines.wallMillis();
+    }
+
     long nanos() {
         return env.time().monotonicNanos();
     }

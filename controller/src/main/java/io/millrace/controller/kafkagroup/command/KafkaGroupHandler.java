@@ -230,10 +230,15 @@ public final class KafkaGroupHandler {
         }
         existingOrNew(name, false).checkCommitter(commit.getMemberId(), commit.getInstanceId(), commit.getGeneration());
         fenceResets(existing(name), commit);
+        fenceLaterOffsets(existing(name), commit);
         List<GroupError> results = new ArrayList<>();
         Set<StreamPartition> stored = new HashSet<>();
         for (KafkaOffsetState offset : committed(existing(name), commit.getOffsetsList(), image, stamp)) {
-            GroupError result = store(name, offset);
+            GroupError result = store(
+                    name,
+                    offset.toBuilder()
+                            .setConnectionMillis(commit.getConnectionMillis())
+                            .build());
             results.add(result);
             if (result == GroupError.NONE) {
                 stored.add(StreamPartition.of(offset));
@@ -254,12 +259,34 @@ public final class KafkaGroupHandler {
         if (commit.getReset()) {
             write(KafkaGroups.recordOf(group.name())
                     .setState(group.state().toBuilder().setResetMillis(stamp.nowMillis())));
-        } else if (commit.getConnectionMillis() > 0
-                && commit.getConnectionMillis() < reset
-                && reset <= stamp.nowMillis()) {
+        } else if (isFromOutsideBefore(commit, reset)) {
             throw GroupError.STALE_CONNECTION.because(
                     "The group '" + group.name() + "' was reset after this connection was opened. Connect again.");
         }
+    }
+
+    /** Such a commit must not replace a later one either. An offset that came through no connection counts from its commit. */
+    private void fenceLaterOffsets(KafkaGroup group, KafkaOffsetCommit commit) {
+        for (KafkaOffsetState offset : commit.getOffsetsList()) {
+            KafkaOffsetState stored = group.offsets().get(StreamPartition.of(offset));
+            if (stored != null
+                    && isFromOutsideBefore(
+                            commit,
+                            stored.getConnectionMillis() > 0
+                                    ? stored.getConnectionMillis()
+                                    : stored.getCommittedMillis())) {
+                throw GroupError.OLDER_THAN_OFFSET.because(
+                        "The group '" + group.name() + "' has got an offset in partition " + offset.getPartition()
+                                + " since this connection was opened. Connect again.");
+            }
+        }
+    }
+
+    private boolean isFromOutsideBefore(KafkaOffsetCommit commit, long millis) {
+        return commit.getGeneration() < 0
+                && commit.getConnectionMillis() > 0
+                && commit.getConnectionMillis() < millis
+                && millis <= stamp.nowMillis();
     }
 
     /** Returns offsets as a group stores them: with the time, and with the start that its first commit in their topic has set. */

@@ -20,6 +20,7 @@ import io.millrace.controller.kafkagroup.state.SessionTimeouts;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaGroupRecord;
 import io.millrace.proto.storage.v1.KafkaMemberState;
+import io.millrace.proto.storage.v1.KafkaOffsetCommit;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
 import io.millrace.proto.storage.v1.RequestPosition;
 import java.time.Duration;
@@ -355,6 +356,7 @@ public final class KafkaCoordinator {
     public CompletableFuture<List<GroupError>> write(KafkaGroupCommand command, RequestPosition position) {
         requireLeading();
         if (command.hasCommit()) {
+            requireTimeFor(command.getCommit());
             log.requireRoomForKafkaGroup(command.getGroup(), GroupError.INVALID_COMMIT_OFFSET_SIZE);
         } else if (command.getConfigure().getSetCount() > 0) {
             log.requireRoomForKafkaGroup(command.getGroup(), GroupError.POLICY_VIOLATION);
@@ -376,6 +378,16 @@ public final class KafkaCoordinator {
             classic.touch(member, now());
         }
         return offer(command);
+    }
+
+    /** Until the time is known, entries have an old one, beside which a later offset would seem to come from a wrong clock. */
+    private void requireTimeFor(KafkaOffsetCommit commit) {
+        if (commit.getGeneration() < 0
+                && commit.getConnectionMillis() > 0
+                && !settings.time().get().isKnown()) {
+            throw new MillraceException(
+                    ErrorCode.NO_LEADER, "The leading controller has yet to learn the cluster's time. Try again.");
+        }
     }
 
     /** A group that is deleted, or whose offsets are, begins anew. */

@@ -36,7 +36,9 @@ public enum GroupError {
     OPERATION_NOT_ATTEMPTED,
     PRODUCER_FENCED,
     /** A later request of the producer or member has overtaken this one. */
-    STALE_CONNECTION;
+    STALE_CONNECTION,
+    /** The connection of a commit from outside the group is older than an offset that it would replace. */
+    OLDER_THAN_OFFSET;
 
     /** Returns the exception that rejects a request with this error. */
     public GroupException because(String message) {

@@ -31,6 +31,12 @@ public interface Client {
      */
     <T> T attachment(Class<T> type, Supplier<T> create);
 
+    /**
+     * Returns whether the connection is open and is being read, so that its end would have been noticed. A further request that waits for
+     * its turn hides that end. Call this only on the thread of the connection.
+     */
+    boolean isKnownToWait();
+
     /** Starts no further requests of this connection for the given time. Thread-safe. */
     void pause(Duration time);
 

@@ -6,6 +6,7 @@ import io.millrace.kafka.api.TopicRef;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.DeleteOffsetsRequest;
 import io.millrace.proto.api.v1.KafkaGroupError;
+import io.millrace.proto.api.v1.KafkaGroupResponse;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.RequestOrder;
 import java.util.ArrayList;
@@ -26,14 +27,15 @@ final class OffsetWrites {
 
     static CompletableFuture<OffsetCommitResponseData> commit(RequestContext context, OffsetCommitRequestData request) {
         RequestOrder order = RequestOrders.next(context);
+        OutsideCommits outside = OutsideCommits.of(context);
         return TopicRef.awaitIds(
                         context,
                         request.topics().stream().map(OffsetCommitRequestData.OffsetCommitRequestTopic::topicId))
-                .thenCompose(known -> commitKnown(context, request, order));
+                .thenCompose(known -> commitKnown(context, request, order, outside));
     }
 
     private static CompletableFuture<OffsetCommitResponseData> commitKnown(
-            RequestContext context, OffsetCommitRequestData request, RequestOrder order) {
+            RequestContext context, OffsetCommitRequestData request, RequestOrder order, OutsideCommits outside) {
         CommitOffsetsRequest.Builder commit = CommitOffsetsRequest.newBuilder()
                 .setGroupName(request.groupId())
                 .setMember(GroupCalls.member(request.memberId(), request.groupInstanceId()))
@@ -67,18 +69,21 @@ final class OffsetWrites {
         if (offsets.admitted().isEmpty()) {
             return CompletableFuture.completedFuture(data);
         }
-        return GroupCalls.call(context, KafkaGroupServiceGrpc.getCommitOffsetsMethod(), commit.build())
-                .thenApply(response -> {
-                    KafkaGroupError error = response.getError();
-                    if (error.getCode().equals(RequestOrders.STALE_CONNECTION)) {
-                        // If the member still uses this connection, it repeats the commit on a new one.
-                        context.client().close(error.getMessage());
-                        throw Errors.NOT_COORDINATOR.exception(error.getMessage());
-                    }
-                    ClassicMembers.logCause(context, error);
-                    offsets.answer(i -> GroupCalls.code(response, i));
-                    return data;
-                });
+        CompletableFuture<KafkaGroupResponse> committed = commit.getGeneration() < 0
+                ? outside.commit(context, commit.build())
+                : GroupCalls.call(context, KafkaGroupServiceGrpc.getCommitOffsetsMethod(), commit.build());
+        return committed.thenApply(response -> {
+            KafkaGroupError error = response.getError();
+            if (error.getCode().equals(RequestOrders.STALE_CONNECTION)
+                    || error.getCode().equals(OutsideCommits.OLDER_THAN_OFFSET)) {
+                // If the client still uses this connection, it repeats the commit on a new one.
+                context.client().close(error.getMessage());
+                throw Errors.NOT_COORDINATOR.exception(error.getMessage());
+            }
+            ClassicMembers.logCause(context, error);
+            offsets.answer(i -> GroupCalls.code(response, i));
+            return data;
+        });
     }
 
     static CompletableFuture<OffsetDeleteResponseData> delete(RequestContext context, OffsetDeleteRequestData request) {

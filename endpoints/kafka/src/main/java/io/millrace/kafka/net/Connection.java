@@ -472,6 +472,11 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
 
     @Override
+    public boolean isKnownToWait() {
+        return !closing && !expired && !hangUp.isDue() && pauses == 0 && waiting == null && !frames.isInFrame();
+    }
+
+    @Override
     public boolean isPaused() {
         return pauses > 0;
     }

@@ -129,7 +129,7 @@ public final class FeatureLevels {
     /** The reserved name of a deleted stream has the number of its deletion. */
     public static final int NUMBERED_DELETIONS = 11;
 
-    /** A Kafka group rejects commits from connections that are older than its last reset. */
+    /** A Kafka group rejects commits from connections that are older than its last reset, or than the offsets that they replace. */
     public static final int FENCED_RESETS = 11;
 
     /** The folder of a backup has a number, which orders it, and a random part. */
