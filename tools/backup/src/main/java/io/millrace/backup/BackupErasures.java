@@ -5,6 +5,7 @@ import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.ErasureLedger;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MirrorStreams;
+import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
@@ -195,10 +196,13 @@ public final class BackupErasures {
     /**
      * Returns the entries that keep a restored cluster from serving the erased records, and cover no record that it will get. New ones
      * have higher numbers than its followers have confirmed.
-     *
-     * @param shardEnds the offset of the next record of every shard in the backup, by UID
      */
-    List<ErasureEntry> entries(Map<Long, Long> shardEnds) {
+    List<ErasureEntry> entries() {
+        Map<List<Long>, Long> shardEnds = new HashMap<>();
+        manifest.groups()
+                .forEach(group -> group.shards()
+                        .forEach(shard ->
+                                shardEnds.put(List.of((long) group.group(), shard.uid()), shard.nextOffset())));
         Map<Key, Long> numbers = cut.erasures()
                 .all()
                 .collect(Collectors.toMap(row -> new Key(row.streamUid(), row.id()), ErasureLedger.Row::number));
@@ -209,10 +213,13 @@ public final class BackupErasures {
             StreamInfo stream = stream(erasure);
             Map<Integer, Long> open = ends.computeIfAbsent(
                     stream.uid(),
-                    first -> stream.allShards().stream()
+                    first -> Stream.concat(stream.allShards().stream(), planned(stream))
                             .filter(ShardInfo::isOpen)
                             .collect(Collectors.toMap(
-                                    shard -> shard.id().number(), shard -> shardEnds.getOrDefault(shard.uid(), 0L))));
+                                    shard -> shard.id().number(),
+                                    shard -> shardEnds.getOrDefault(
+                                            List.of((long) shard.group().value(), shard.uid()), 0L),
+                                    Math::max)));
             Long known = numbers.get(Key.of(erasure));
             long number = known == null ? next++ : known;
             entries.add(ErasureEntry.newBuilder()
@@ -227,5 +234,17 @@ public final class BackupErasures {
                     .build());
         }
         return entries;
+    }
+
+    /** Returns the shards that the restored cluster is about to open. They keep the records that the backup has of them. */
+    private Stream<ShardInfo> planned(StreamInfo stream) {
+        return restored.processes().values().stream()
+                .filter(process -> process.streamUid() == stream.uid())
+                .flatMap(process -> switch (process) {
+                    case ProcessInfo.Creating creating -> creating.shards().stream();
+                    case ProcessInfo.Resharding round ->
+                        round.steps().stream().flatMap(step -> step.children().stream());
+                    default -> Stream.empty();
+                });
     }
 }

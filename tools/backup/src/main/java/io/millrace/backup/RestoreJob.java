@@ -106,7 +106,7 @@ public final class RestoreJob {
                         begun,
                         SavedLedger.of(backup).ledgers(),
                         List.of())
-                .entries(shardEnds(begun));
+                .entries();
         String provisionalId = provisionalId(gap, erasures);
         RestoredMetadata.Restored restored = restored(provisionalId, gap).with(erasures);
         List<BackupManifest.Group> mine = mine(restored);

@@ -8,6 +8,7 @@ import io.millrace.common.metadata.ErasureLedger.Row;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.metadata.StreamStatus;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.api.v1.EraseKeysResponse;
@@ -64,7 +65,7 @@ public final class PendingErasures {
         for (int i = 0; i < due.size() && calls.size() < MAX_CALLS; i++) {
             turn = (turn + 1) % due.size();
             long uid = due.get(turn);
-            if (!calls.containsKey(uid) && !failures.mustWait(uid)) {
+            if (!calls.containsKey(uid) && !failures.mustWait(uid) && (next.containsKey(uid) || mayBegin(image, uid))) {
                 calls.put(uid, erasures.step(next.computeIfAbsent(uid, first -> begin(image, uid))));
             }
         }
@@ -79,6 +80,11 @@ public final class PendingErasures {
                         .map(GroupInfo::replicas)
                         .filter(replicas -> replicas.getFirst().equals(view.self()))
                         .isPresent();
+    }
+
+    /** The children of a reshard that a restored cluster continues may have records, and no search finds them before it ends. */
+    private static boolean mayBegin(MetadataImage image, long uid) {
+        return image.stream(uid).orElseThrow().status() != StreamStatus.UPDATING;
     }
 
     private EraseKeysRequest begin(MetadataImage image, long uid) {

@@ -4,20 +4,33 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.backup.Backup;
+import io.millrace.backup.BackupJob;
+import io.millrace.backup.GrpcBackupSource;
+import io.millrace.backup.Narrator;
+import io.millrace.backup.place.BackupPlace;
+import io.millrace.backup.place.PlaceOptions;
 import io.millrace.cli.Commands;
+import io.millrace.cli.terminal.ProgressDisplay;
+import io.millrace.common.env.Environment;
 import io.millrace.common.file.FileTree;
+import io.millrace.server.grpc.ServerChannels;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
 import io.millrace.testkit.cluster.TestCluster;
 import io.millrace.testkit.cluster.TestClusterBuilder;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +80,12 @@ class ErasedRestoreIT {
             assertThat(cluster.client().operations().deletedStreams()).isEmpty();
         }
 
+        void awaitActive(String stream) {
+            Await.until(
+                    "the stream is active",
+                    () -> run("stream", "describe", stream).contains("ACTIVE"));
+        }
+
         void awaitReadable() {
             Await.until(
                     "the erasures are applied",
@@ -113,6 +132,72 @@ class ErasedRestoreIT {
         Site again = restore("again", 3, "", backups);
         again.awaitReadable();
         assertThat(again.texts(STREAM)).isEmpty();
+    }
+
+    @Test
+    void theShardsThatOpenedDuringABackupLoseTheErasedRecordsAndKeepTheLaterOnes() throws IOException {
+        Site lost = start("lost", 1, "");
+        Path backups = directory.toRealPath().resolve("backups");
+        List<String> topics = new ArrayList<>();
+        Await.until("a backup has begun while its topic grew", () -> {
+            topics.add(STREAM + topics.size());
+            return backUpGrowth(lost, topics.getLast(), backups);
+        });
+        String topic = topics.getLast();
+        // The erasure covers closed shards to their ends.
+        lost.cluster().client().topics().grow(topic, 8);
+        lost.awaitActive(topic);
+        lost.erase(topic, "leaves");
+        stop();
+
+        Site restored = restore("restored", 1, "", backups);
+        restored.awaitActive(topic);
+        restored.put(topic, "leaves", "new");
+        restored.awaitReadable();
+
+        assertThat(restored.texts(topic)).containsExactlyInAnyOrder("first", "kept", "new");
+    }
+
+    /** Writes to a topic's new shards before they are copied, and returns whether the backup's first metadata only plans those. */
+    private static boolean backUpGrowth(Site site, String topic, Path backups) {
+        TestCluster cluster = site.cluster();
+        Narrator writing = new Narrator() {
+            @Override
+            public Environment environment() {
+                return cluster.environment();
+            }
+
+            @Override
+            public void say(String line) {
+                if (line.startsWith("metadata:")) {
+                    site.awaitActive(topic);
+                    site.put(topic, "leaves", MARKER);
+                    site.put(topic, "stays", "kept");
+                }
+            }
+
+            @Override
+            public void result(String line) {}
+
+            @Override
+            public ProgressDisplay bytes(String label) {
+                return ProgressDisplay.NONE;
+            }
+        };
+        try (ExecutorService callbacks = Executors.newCachedThreadPool();
+                ServerChannels channels =
+                        ServerChannels.ofCommand(cluster.config(0), cluster.environment(), callbacks);
+                BackupPlace place = new PlaceOptions().open(backups.toString())) {
+            var source = new GrpcBackupSource(cluster.config(0), channels, writing);
+            cluster.streams().createTopic(topic, 2);
+            // Otherwise the first write after the restore closes the shards with a barrier.
+            site.put(topic, "stays", "first");
+            cluster.client().topics().grow(topic, 4);
+            Backup made = new BackupJob("test", source, place, Optional.empty(), writing).run();
+            return made.metadata().cut().stream(topic).orElseThrow().shards().size() == 2;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Test
