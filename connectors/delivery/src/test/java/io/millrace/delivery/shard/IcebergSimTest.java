@@ -57,6 +57,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class IcebergSimTest {
 
     private static final int SEEDS = Seeds.count("iceberg.seeds", 2, 8);
+    /** The search ends at the first seed that finds the bug, and every change of the writer moves that seed. */
+    private static final int MAX_SEEDS_FOR_A_BUG = 64;
+
     private static final int STEPS = 500;
     private static final int SERVERS = 3;
     /** The hash of the delivery's ID, with which the UUIDs of its manifests begin. */
@@ -107,7 +110,7 @@ class IcebergSimTest {
     }
 
     private static Optional<String> firstFailure(Bug bug, Kind kind) {
-        return SeedSearch.firstFailure(Seeds.shifted(1), SEEDS, seed -> {
+        return SeedSearch.firstFailure(Seeds.shifted(1), bug == Bug.NONE ? SEEDS : MAX_SEEDS_FOR_A_BUG, seed -> {
             try {
                 new World(seed, bug, kind).run();
                 return Optional.empty();
