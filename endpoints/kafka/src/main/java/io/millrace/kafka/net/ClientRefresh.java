@@ -244,7 +244,7 @@ final class ClientRefresh {
                                 + " partitions of topic " + topic.name() + ", which has " + topic.growth.to()
                                 + ". Those records can be read out of order. If this warning recurs, restart the producer.");
             }
-            if (software == Software.LIBRDKAFKA && request.acks() != 0 && topic.reminds(producer)) {
+            if (software == Software.LIBRDKAFKA && request.acks() != 0 && topic.cutsOff(producer)) {
                 topic.hold();
                 hangUpIf(true, topic);
                 return CompletableFuture.failedFuture(new HangUp.Unanswered());

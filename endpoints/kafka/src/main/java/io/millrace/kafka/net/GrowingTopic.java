@@ -4,7 +4,9 @@ import io.millrace.common.metadata.Growth;
 import io.millrace.kafka.api.Backend;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,7 @@ final class GrowingTopic {
 
     // Guarded by this.
     private final Map<Integer, Long> remindedNanos = new HashMap<>();
+    private final Set<Integer> reconnecting = new HashSet<>();
     private int holds;
     private long quietNanos;
 
@@ -93,6 +96,22 @@ final class GrowingTopic {
         }
         remindedNanos.put(producer, now);
         return true;
+    }
+
+    /**
+     * Like {@link #reminds}, for a reminder that rejects the write. The time until the next one counts from the producer's return.
+     * Otherwise, a producer that reconnects slowly could send its queued batches only after the growth.
+     */
+    synchronized boolean cutsOff(int producer) {
+        if (reconnecting.remove(producer) && isUnderWay()) {
+            remindedNanos.put(producer, nanos());
+            return false;
+        }
+        boolean due = reminds(producer);
+        if (due) {
+            reconnecting.add(producer);
+        }
+        return due;
     }
 
     private long nanos() {

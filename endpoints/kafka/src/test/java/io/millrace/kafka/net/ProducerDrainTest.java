@@ -127,6 +127,26 @@ class ProducerDrainTest {
     }
 
     @Test
+    void librdkafkaMaySendWhatItHasQueuedHoweverLongItTakesToReconnect() {
+        announce(channel);
+        port.pass(Growth.QUIET, channel);
+        introduce(channel, "librdkafka");
+        send(channel, frame(produce(1, keyOf(1)), 9, 1));
+        port.pass(HangUp.PATIENCE, channel);
+        assertThat(channel.isOpen()).isFalse();
+
+        EmbeddedChannel next = port.connect();
+        introduce(next, "librdkafka");
+        send(next, frame(produce(1, keyOf(1)), 9, 1));
+        assertThat(port.started).as("after the reconnection").hasSize(1);
+        answerLast(next);
+
+        port.pass(Growth.QUIET, next);
+        send(next, frame(produce(1, keyOf(1)), 9, 2));
+        assertThat(port.started).as("if it has not refreshed").hasSize(1);
+    }
+
+    @Test
     void otherClientsThatUseTheOldCountAreDisconnectedInTheirFirstPause() {
         announce(channel);
         change(MetadataRecords.processGone(PROCESS));
