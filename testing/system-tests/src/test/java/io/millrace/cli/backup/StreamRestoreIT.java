@@ -789,7 +789,8 @@ class StreamRestoreIT {
                 .contains("clerk");
         assertThat(restore("ledger", place, "--as", "copy", "--dry-run"))
                 .startsWith("0: ")
-                .contains("shardId-000000000000", "Nothing was changed");
+                .contains("shardId-000000000000", "Nothing was changed", "Denies of reading 'ledger' apply too")
+                .doesNotContain("does not protect");
 
         assertThat(exists("copy")).isFalse();
         assertThat(Commands.millrace(

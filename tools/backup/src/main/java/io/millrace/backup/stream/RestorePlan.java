@@ -61,16 +61,20 @@ record RestorePlan(BackedUpStream stream, List<SourceShard> shards, String name,
         return lines;
     }
 
-    List<String> warnings() {
+    /** @param keepsDenies whether the cluster applies the original's Denies to a copy */
+    List<String> warnings(boolean keepsDenies) {
         List<String> warnings = new ArrayList<>();
         warnings.add(
                 "Records that were deleted after " + stream.backup().manifest().created() + " come back.");
         if (!name.equals(stream.name())) {
-            warnings.add("The policies and ACLs for the name '" + name + "' apply. A Deny that names only '"
-                    + stream.name() + "' does not protect the restored records.");
+            warnings.add("The policies and ACLs for the name '" + name + "' apply. "
+                    + (keepsDenies
+                            ? "Denies of reading '" + stream.name() + "' apply too."
+                            : "A Deny that names only '" + stream.name() + "' does not protect the restored records."));
         }
         if (!stream.info().options().policy().isEmpty()) {
-            warnings.add("The stream's resource policy is not restored, but its Denies of reading apply: "
+            warnings.add("The stream's resource policy is not restored"
+                    + (keepsDenies ? ", but its Denies of reading apply: " : ": ")
                     + stream.info().options().policy());
         }
         return warnings;

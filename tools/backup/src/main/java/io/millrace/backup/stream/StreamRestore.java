@@ -253,7 +253,7 @@ public final class StreamRestore {
         if (erasures.count() > 0) {
             narrator.say("The records of " + Human.count(erasures.count(), "later erasure") + " are left out.");
         }
-        plan.warnings().forEach(context.warnings());
+        plan.warnings(target.keepsDenies()).forEach(context.warnings());
         if (has(Option.DRY_RUN)) {
             plan.settings(nowMillis()).notes().forEach(narrator::result);
             rehearse(records, start);
