@@ -92,13 +92,17 @@ public final class InheritedRecords implements PlacementClaims {
                                         shard, replica, stored.offsets().end()))));
     }
 
+    /** Reads the newest records, or the oldest if the shard ends with a gap, as after a restore or a forced promotion. */
     private CompletableFuture<List<BlockSlice>> read(Source source) {
+        return read(source, Math.max(0, source.end() - RECORDS))
+                .thenComposeAsync(
+                        newest -> newest.isEmpty() ? read(source, 0) : CompletableFuture.completedFuture(newest),
+                        executor);
+    }
+
+    private CompletableFuture<List<BlockSlice>> read(Source source, long position) {
         return reader.get()
-                .read(
-                        source.replica(),
-                        source.shard().uid(),
-                        Math.max(0, source.end() - RECORDS),
-                        new ReadLimit(RECORDS, BYTES, true, false))
+                .read(source.replica(), source.shard().uid(), position, new ReadLimit(RECORDS, BYTES, true, false))
                 .thenApply(page -> page.slices());
     }
 

@@ -20,6 +20,7 @@ import io.millrace.common.metadata.TopicInfo;
 import io.millrace.common.metadata.TopicRecords;
 import io.millrace.common.record.BatchBlocks;
 import io.millrace.node.fake.Samples;
+import io.millrace.node.replica.Commands;
 import io.millrace.node.write.BatcherSettings;
 import io.millrace.proto.api.v1.AppendBlocksRequest;
 import io.millrace.proto.api.v1.PutRecordsEntry;
@@ -40,6 +41,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node stores on its own, and what it asks the controllers about. They never respond here. */
 class PlacedWritesTest {
@@ -117,13 +120,19 @@ class PlacedWritesTest {
         assertThat(rig.node.claims).extracting(PlacementClaim::getFoundRouted).containsExactly(false, true);
     }
 
-    @Test
-    void aRoutedClaimNamesTheHashOfTheInheritedKeys() {
+    /** A restore or a forced promotion ends each shard with a gap. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10_000})
+    void aRoutedClaimNamesTheHashOfTheInheritedKeys(int gap) {
         String[] keys = IntStream.range(0, 100)
                 .mapToObj(number -> "key-" + number)
                 .filter(key -> CRC32.partition(UTF_8.encode(key), 2) == 0)
                 .toArray(String[]::new);
         assertThat(rig.append(keyed(keys)).getError()).isEqualTo(PARTITION_ERROR_NONE);
+        if (gap > 0) {
+            rig.append(PartitionRig.batch(1, new long[gap]));
+            rig.apply(Commands.gap(PartitionRig.FIRST.uid(), 0, keys.length, keys.length + gap, 7));
+        }
         place(PlacementInfo.INHERITED);
         put("k");
 
