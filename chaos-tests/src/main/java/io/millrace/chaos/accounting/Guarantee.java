@@ -4,7 +4,7 @@ package io.millrace.chaos.accounting;
 public enum Guarantee {
     /** It has every record. In a compacted stream, a later record of the same key may take its place. */
     COMPLETE,
-    /** It has no record twice. */
+    /** It has no record more often than the stream can have it. */
     UNIQUE,
     /** The acknowledged records of a key first appear in the order in which they were written. */
     ORDERED,

@@ -6,9 +6,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** Compares each output with the writes and with its own guarantees. */
 public final class LedgerChecker {
@@ -21,7 +24,8 @@ public final class LedgerChecker {
     private final Fates fates;
     private final long restored;
     private final Map<Integer, Write> writes = new LinkedHashMap<>();
-    private final Map<Integer, String> positions = new HashMap<>();
+    private final Map<Integer, Integer> positionCounts = new HashMap<>();
+    private final Map<Integer, Integer> storedCopies = new HashMap<>();
     private final Map<List<String>, Integer> occupants = new HashMap<>();
     private final Map<Finding, List<Object>> violations = new LinkedHashMap<>();
 
@@ -41,8 +45,11 @@ public final class LedgerChecker {
                 .sorted(Comparator.comparingInt(Write::id).reversed())
                 .toList()) {
             writes.put(write.id(), write);
-            checkPosition("acknowledgments", write, write.position());
         }
+        ledger.outputs().stream()
+                .filter(output -> output.promises(Guarantee.REFERENCE))
+                .forEach(this::countCopies);
+        writes.values().forEach(write -> checkPosition("acknowledgments", write, write.position()));
         for (Output output : ledger.outputs()) {
             Map<Integer, Long> arrivals = checkSightings(output);
             if (output.promises(Guarantee.COMPLETE)) {
@@ -57,9 +64,33 @@ public final class LedgerChecker {
         return findings;
     }
 
+    /** A record that the stream has twice is the fault of the write, or no fault at all, but not that of the outputs that show both. */
+    private void countCopies(Output stream) {
+        Map<Integer, String> first = new HashMap<>();
+        Map<Integer, Set<String>> others = new TreeMap<>();
+        for (Sighting sighting : stream.sightings()) {
+            if (!first.computeIfAbsent(sighting.id(), id -> sighting.position()).equals(sighting.position())) {
+                others.computeIfAbsent(sighting.id(), id -> new HashSet<>()).add(sighting.position());
+            }
+        }
+        others.forEach((id, positions) -> {
+            int copies = 1 + positions.size();
+            storedCopies.put(id, copies);
+            Write write = writes.get(id);
+            if (write != null && copies > write.sends()) {
+                add("stored-twice", stream.name(), write);
+            }
+        });
+    }
+
+    private int copiesOf(Write write) {
+        return Math.max(write.sends(), storedCopies.getOrDefault(write.id(), 1));
+    }
+
     /** Returns when each record first appeared. */
     private Map<Integer, Long> checkSightings(Output output) {
         Map<Integer, Long> arrivals = new HashMap<>();
+        Map<Integer, Integer> repetitions = new HashMap<>();
         Map<String, Integer> newest = new HashMap<>();
         for (Sighting sighting : output.sightings()) {
             Write write = writes.get(sighting.id());
@@ -78,7 +109,8 @@ public final class LedgerChecker {
                 add("phantom", output.name(), write);
             }
             if (arrivals.putIfAbsent(write.id(), sighting.time()) != null) {
-                if (output.promises(Guarantee.UNIQUE)) {
+                if (output.promises(Guarantee.UNIQUE)
+                        && repetitions.merge(write.id(), 1, Integer::sum) >= copiesOf(write)) {
                     add("duplicate", output.name(), write);
                 }
             } else if (output.promises(Guarantee.ORDERED)
@@ -99,10 +131,13 @@ public final class LedgerChecker {
     }
 
     private void checkPosition(String source, Write write, String position) {
-        if (!position.isEmpty()
-                && (!positions.computeIfAbsent(write.id(), id -> position).equals(position)
-                        || occupants.computeIfAbsent(List.of(write.stream(), position), any -> write.id())
-                                != write.id())) {
+        if (position.isEmpty()) {
+            return;
+        }
+        Integer occupant = occupants.putIfAbsent(List.of(write.stream(), position), write.id());
+        if (occupant == null
+                ? positionCounts.merge(write.id(), 1, Integer::sum) > copiesOf(write)
+                : occupant != write.id()) {
             add("misplaced", source, write);
         }
     }

@@ -19,6 +19,7 @@ public interface Checker {
                 new GroupChecker(),
                 new TransactionChecker(),
                 new StatusChecker(),
+                new IdleChecker(),
                 new RecoveryChecker(),
                 new CoverageChecker());
     }

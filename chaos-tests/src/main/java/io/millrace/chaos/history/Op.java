@@ -54,6 +54,8 @@ public record Op(
     public static final String STARTED = "started";
     /** A worker of a group processed records of a shard. */
     public static final String PROCESS = "process";
+    /** A member of a group has got no records during this operation. The note says what it is waiting for. */
+    public static final String IDLE = "idle";
     /** The cluster's status was read. The outcome is OK if it was healthy, and the note has its first problem. */
     public static final String STATUS = "status";
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Plants each kind of violation. Record N is written at the time 10 N, and all records have one key. */
@@ -74,6 +75,27 @@ class LedgerCheckerTest {
     }
 
     @Test
+    void blamesAnExtraRowOnTheWriteOrOnTheOutput() {
+        write(OK);
+
+        assertThat(kinds(streamWithRecordAt("a"), output(EXACT, 0, 0))).containsExactly("duplicate");
+        assertThat(kinds(streamWithRecordAt("a", "b"), output(EXACT, 0, 0))).containsExactly("stored-twice");
+        assertThat(kinds(streamWithRecordAt("a", "b"), output(EXACT, 0, 0, 0)))
+                .containsExactly("stored-twice", "duplicate");
+        assertThat(kinds(streamWithRecordAt("a", "a"))).containsExactly("duplicate");
+    }
+
+    @Test
+    void aWriterThatIsNotIdempotentMayStoreARecordAsOftenAsItSentIt() {
+        writes.add(new Write(0, 0, "s", "key", 0, 2, "b", OK, 0, 1));
+
+        assertThat(kinds(streamWithRecordAt("a", "b"), output(EXACT, 0, 0))).isEmpty();
+        assertThat(kinds(streamWithRecordAt("a", "b"), output(EXACT, 0, 0, 0))).containsExactly("duplicate");
+        assertThat(kinds(streamWithRecordAt("a", "b", "c"))).containsExactly("stored-twice");
+        assertThat(kinds(streamWithRecordAt("a", "c"))).containsExactly("misplaced");
+    }
+
+    @Test
     void theStreamDecidesUnknownOutcomes() {
         write(INFO, OK);
 
@@ -86,7 +108,7 @@ class LedgerCheckerTest {
     @Test
     void findsATornTransaction() {
         write(INFO);
-        writes.add(new Write(1, 0, "s", "other", 1, "", INFO, 0, 1));
+        writes.add(new Write(1, 0, "s", "other", 1, 1, "", INFO, 0, 1));
 
         assertThat(kinds(output(STREAM))).isEmpty();
         assertThat(kinds(output(STREAM, 1))).containsExactly("lost");
@@ -96,7 +118,7 @@ class LedgerCheckerTest {
     void compactionMayRemoveOnlySupersededRecords() {
         compacted = Set.of("s");
         write(OK, OK, FAIL);
-        writes.add(new Write(3, 3, "s", "other", 3, "", OK, 30, 31));
+        writes.add(new Write(3, 3, "s", "other", 3, 1, "", OK, 30, 31));
 
         assertThat(kinds(output(STREAM, 1, 3))).isEmpty();
         assertThat(kinds(output(STREAM, 0, 3))).containsExactly("lost");
@@ -148,7 +170,7 @@ class LedgerCheckerTest {
     private void write(Outcome... outcomes) {
         for (Outcome outcome : outcomes) {
             int id = writes.size();
-            writes.add(new Write(id, id, "s", "key", id, "", outcome, 10L * id, 10L * id + 1));
+            writes.add(new Write(id, id, "s", "key", id, 1, "", outcome, 10L * id, 10L * id + 1));
         }
     }
 
@@ -159,6 +181,13 @@ class LedgerCheckerTest {
     private static Output output(Set<Guarantee> guarantees, int... ids) {
         List<Sighting> sightings = IntStream.of(ids).mapToObj(id -> at(id, 100)).toList();
         return new Output("output", "s", guarantees, 0, Long.MAX_VALUE, sightings, List.of());
+    }
+
+    private static Output streamWithRecordAt(String... positions) {
+        List<Sighting> sightings = Stream.of(positions)
+                .map(position -> new Sighting(0, 0, position, 100))
+                .toList();
+        return new Output("stream", "s", STREAM, 0, Long.MAX_VALUE, sightings, List.of());
     }
 
     private static Output reader(List<Long> reports, Sighting... sightings) {

@@ -27,6 +27,16 @@ final class HistoryBuilder {
         return this;
     }
 
+    /** A member has got nothing in the last seconds. */
+    HistoryBuilder idle(String member, int seconds, String state) {
+        return add(new Op(
+                member, Op.IDLE, Outcome.INFO, now - seconds * 1_000_000L, now, "", "", "", "", "", List.of(), state));
+    }
+
+    HistoryBuilder fault(String what) {
+        return add(Op.nemesis(Op.FAULT, now, now, what));
+    }
+
     HistoryBuilder refused(String value) {
         return send(Outcome.FAIL, value, "", "");
     }

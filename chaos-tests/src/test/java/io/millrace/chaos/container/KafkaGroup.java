@@ -49,16 +49,16 @@ final class KafkaGroup extends StreamFollower {
         // Kafka lets a member finish records of a partition that it has lost, so the group counts as one worker.
         topic.partitions()
                 .forEach(partition -> recorder.started(group, topic.shard(partition.partition()) + "@" + group));
-        threads().start(group + "-steady", () -> member(Long.MAX_VALUE));
+        threads().start(group + "-steady", () -> member(group + "-steady", Long.MAX_VALUE));
         threads().start(group + "-changing", () -> {
             while (threads().goOnAfter(PAUSE_MILLIS)) {
-                member(recorder.now() + MEMBERSHIP_MICROS);
+                member(group + "-changing", recorder.now() + MEMBERSHIP_MICROS);
             }
         });
         super.start();
     }
 
-    private void member(long untilMicros) {
+    private void member(String name, long untilMicros) {
         Map<String, Object> settings = new HashMap<>(Map.of(
                 "group.id",
                 group,
@@ -73,8 +73,12 @@ final class KafkaGroup extends StreamFollower {
         }
         try (KafkaConsumer<String, byte[]> consumer = topic.consumer(settings)) {
             consumer.subscribe(List.of(topic.name()));
-            while (threads().goOnAfter(PAUSE_MILLIS) && recorder.now() < untilMicros) {
-                process(consumer, poll(consumer));
+            IdleWatch watch = new IdleWatch(name, consumer, recorder);
+            // A new member stays until it gets a record, because leaving would hide a join that never completes.
+            while (threads().goOnAfter(PAUSE_MILLIS) && (recorder.now() < untilMicros || !watch.wasServed())) {
+                ConsumerRecords<String, byte[]> records = poll(consumer);
+                watch.polled(records.count());
+                process(consumer, records);
             }
         } catch (KafkaException e) {
             // An application would crash here, so no fault may cause it.

@@ -93,6 +93,11 @@ final class Recorder {
         add(new Op(worker, Op.PROCESS, Outcome.OK, from, now(), "", "", shard, "", "", items, ""));
     }
 
+    /** A member of a group has got nothing since {@code from}. */
+    void idle(String member, long from, String state) {
+        add(new Op(member, Op.IDLE, Outcome.INFO, from, now(), "", "", "", "", "", List.of(), state));
+    }
+
     void nemesis(String function, long from, String note) {
         add(Op.nemesis(function, from, now(), note));
     }

@@ -11,7 +11,7 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.DefaultRetryStrategy;
 
-/** Builds AWS clients that do not retry, because a repeated put may be stored twice. */
+/** Builds AWS clients that do not retry, because the history must know how often a record was sent. */
 final class AwsClients {
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
 

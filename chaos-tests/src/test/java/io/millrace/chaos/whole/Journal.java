@@ -45,13 +45,18 @@ final class Journal {
         return new Draft(++lastId, stream, key, now());
     }
 
-    synchronized void wrote(Draft draft, int unit, Outcome outcome, String position) {
+    void wrote(Draft draft, int unit, Outcome outcome, String position) {
+        wrote(draft, unit, 1, outcome, position);
+    }
+
+    synchronized void wrote(Draft draft, int unit, int sends, Outcome outcome, String position) {
         writes.add(new Write(
                 draft.id(),
                 unit,
                 draft.stream(),
                 draft.key(),
                 draft.json().hashCode(),
+                sends,
                 position,
                 outcome,
                 draft.began(),

@@ -10,14 +10,16 @@ import software.amazon.awssdk.services.kinesis.KinesisClient;
 import software.amazon.awssdk.services.kinesis.model.PutRecordsRequestEntry;
 import software.amazon.awssdk.services.kinesis.model.PutRecordsResultEntry;
 
-/** Calls PutRecords on each gateway in turn, with one record for each of its keys. */
+/** Calls PutRecords on each gateway in turn, with one record for each of its keys. It repeats some calls, as a client does that lost the response. */
 final class KinesisWriter implements BatchWriter {
+    private static final int BATCHES_PER_REPETITION = 10;
 
     private final String name;
     private final int keys;
     private final Journal journal;
     private final List<KinesisClient> clients;
     private int calls;
+    private int batches;
 
     KinesisWriter(String name, int keys, Cluster cluster, Journal journal) {
         this.keys = keys;
@@ -32,6 +34,11 @@ final class KinesisWriter implements BatchWriter {
                 .mapToObj(key -> journal.draft(Streams.CLICKS, name + "-" + key))
                 .toList();
         List<PutRecordsResultEntry> results = put(drafts);
+        int sends = 1;
+        if (++batches % BATCHES_PER_REPETITION == 0) {
+            sends++;
+            put(drafts);
+        }
         boolean complete = true;
         for (int i = 0; i < keys; i++) {
             boolean stored = i < results.size() && results.get(i).sequenceNumber() != null;
@@ -39,6 +46,7 @@ final class KinesisWriter implements BatchWriter {
             journal.wrote(
                     draft,
                     draft.id(),
+                    sends,
                     stored ? Outcome.OK : Outcome.INFO,
                     stored ? results.get(i).sequenceNumber() : "");
             complete &= stored;

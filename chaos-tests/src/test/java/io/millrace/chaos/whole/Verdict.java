@@ -34,12 +34,15 @@ final class Verdict {
         ledger.writes().stream()
                 .collect(Collectors.groupingBy(Write::stream, TreeMap::new, Collectors.toList()))
                 .forEach((stream, writes) -> {
-                    counts.append("  %s: %d acknowledged, %d aborted, %d unknown\n"
+                    counts.append("  %s: %d acknowledged, %d aborted, %d unknown, %d sent twice\n"
                             .formatted(
                                     stream,
                                     count(writes, Outcome.OK),
                                     count(writes, Outcome.FAIL),
-                                    count(writes, Outcome.INFO)));
+                                    count(writes, Outcome.INFO),
+                                    writes.stream()
+                                            .filter(write -> write.sends() > 1)
+                                            .count()));
                     ledger.outputs().stream()
                             .filter(output -> output.stream().equals(stream))
                             .forEach(output -> counts.append("    %8d in %s\n"

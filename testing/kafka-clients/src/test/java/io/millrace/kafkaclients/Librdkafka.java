@@ -150,6 +150,9 @@ final class Librdkafka {
                 "BROKERS=" + target.brokers(),
                 "TEST_KAFKA_VERSION=4.4.0",
                 "TEST_SCENARIO=" + (test.withoutAutoCreation() ? "noautocreate" : "default"),
+                // The log of a consumer that gets nothing then shows whether it waits for its group, an offset or a
+                // fetch.
+                "TEST_DEBUG=consumer,cgrp,topic",
                 // This relaxes the tests' limits on time.
                 "CI=true"));
         command.addAll(target.environment());
