@@ -8,6 +8,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.removal.Removal;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.cluster.ClusterView;
@@ -195,11 +196,12 @@ public final class ErasureSteps {
                     "Stream " + target.name() + " has copies that mix a key with others, or whose keys cannot be told."
                             + " Erasing with aggregates removes those whole.");
         }
-        Optional<ErasureState> next =
-                unfinished ? Optional.of(state.build()) : afterShard(search, request, state.build());
+        Result result = unfinished
+                ? new Result(Duration.ZERO, response(Optional.of(state.build()), searching(target, shard)))
+                : afterShard(search, request, shard, state.build());
         return new Result(
-                pause(replica, step.searchedBytes(), startNanos),
-                response(next, "Searching " + shard.id() + (target.isRoot() ? "" : " of stream " + target.name()) + ".")
+                result.pause().plus(pause(replica, step.searchedBytes(), startNanos)),
+                result.response()
                         .setErasedRecords(target.isRoot() ? step.erasedRecords() : 0)
                         .setErasedCopies(target.isRoot() ? 0 : step.erasedRecords())
                         .setKeptAggregates(target.isRoot() ? step.keptAggregates() : 0)
@@ -271,17 +273,28 @@ public final class ErasureSteps {
                         .addAllDestinations(done.getDestinationsList()));
     }
 
-    private Optional<ErasureState> afterShard(Search search, EraseKeysRequest request, ErasureState state) {
+    private Result afterShard(Search search, EraseKeysRequest request, ShardInfo shard, ErasureState state) {
+        Target target = search.target();
         StreamInfo stream = confirmed(view, freshness).stream(state.getStreamUid())
-                .orElseThrow(() -> Refusals.streamNotFound(search.target().name()));
+                .orElseThrow(() -> Refusals.streamNotFound(target.name()));
+        Optional<ErasureState> next;
         if (stream.allShards().stream().anyMatch(other -> other.id().number() > state.getShardNumber())) {
-            return Optional.of(state.toBuilder()
+            next = Optional.of(state.toBuilder()
                     .setShardNumber(state.getShardNumber() + 1)
                     .clearOffset()
                     .clearShardEnd()
                     .build());
+        } else if (stream.status() == StreamStatus.UPDATING) {
+            // The children of a reshard may have records before the metadata has them.
+            return waiting(state, "Waiting for the update of stream " + target.name() + " to end.");
+        } else {
+            next = request.getDryRun() ? afterTarget(request, state) : afterGroup(stream, ledger.record(search, state));
         }
-        return request.getDryRun() ? afterTarget(request, state) : afterGroup(stream, ledger.record(search, state));
+        return new Result(Duration.ZERO, response(next, searching(target, shard)));
+    }
+
+    private static String searching(Target target, ShardInfo shard) {
+        return "Searching " + shard.id() + (target.isRoot() ? "" : " of stream " + target.name()) + ".";
     }
 
     /** The groups of expired shards, of moved ones, and of a stream that a rejoin has replaced are unknown, and may still have their bytes. */

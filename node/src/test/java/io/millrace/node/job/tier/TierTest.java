@@ -13,6 +13,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.BalanceInfo;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.RestoreInfo;
+import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.node.fake.Samples;
 import io.millrace.node.job.tier.FaultyStore.Fault;
@@ -547,6 +548,27 @@ class TierTest {
                 .setState(BalanceState.newBuilder().setHighestDeletedGroup(LATER_GROUP.value()))));
 
         assertThat(afterPurgeOf(LATER_GROUP).getGroup()).isEqualTo(ReplicaRig.GROUP.value());
+    }
+
+    /** The children of a reshard take records before the metadata has them. */
+    @Test
+    void anErasureThatBeginsDuringAReshardSearchesItsChildren() {
+        start(1);
+        ShardInfo parent = Samples.shard(0, 1, ReplicaRig.GROUP);
+        ShardInfo child = Samples.child(1, parent.range(), parent);
+        world.learn(Samples.stream(StreamStatus.UPDATING));
+        world.commit(Samples.reshard(List.of(parent), List.of(child)));
+        world.commit(Commands.append(world.now(), Commands.block(child.uid(), Samples.block("<key 1>"))));
+        world.env
+                .timers()
+                .after(
+                        Duration.ofMinutes(1),
+                        () -> world.learn(
+                                Samples.record(parent.closed(world.now())),
+                                Samples.record(child),
+                                Samples.stream(StreamStatus.ACTIVE)));
+
+        assertThat(world.erase("<key 1>", false)).isEqualTo(41);
     }
 
     private ErasureState afterPurgeOf(GroupId group) {
