@@ -31,6 +31,7 @@ import io.millrace.proto.api.v1.ErasureEntry;
 import io.millrace.proto.storage.v1.BalanceRecord;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
+import io.millrace.proto.storage.v1.ErasureRecord;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.PartitionMove;
 import java.util.ArrayList;
@@ -133,6 +134,13 @@ public final class RestoredMetadata {
                 .forEach(definition -> changes.add(MetadataRecords.definition(definition.toBuilder()
                         .setStage(DefinitionStage.DEFINITION_STAGE_DELETING)
                         .build())));
+        // A mirror or a place of backups that was added meanwhile has records of the backup too.
+        image.erasures()
+                .followers()
+                .values()
+                .forEach(follower -> changes.add(
+                        ErasureLedger.recordOf(ErasureRecord.newBuilder().setFollowerGone(follower))));
+        later.erasures().followers().values().forEach(follower -> changes.add(ErasureLedger.recordOf(follower)));
         long version = Math.max(image.version(), later.version()) + 1;
         MetadataImage restored = RestoredOrigins.addTo(
                 MetadataDelta.next(image, version, changes),

@@ -27,6 +27,7 @@ import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.World;
 import io.millrace.controller.coordination.CoordinationState;
+import io.millrace.controller.erasure.command.ErasureCommands;
 import io.millrace.controller.group.state.ConsumerGroup;
 import io.millrace.controller.group.state.CoordinationCodec;
 import io.millrace.controller.group.state.Lease;
@@ -35,12 +36,14 @@ import io.millrace.controller.group.state.Prepared;
 import io.millrace.controller.log.command.CommandHandlers;
 import io.millrace.controller.topic.command.TopicCommands;
 import io.millrace.proto.api.v1.CopyKind;
+import io.millrace.proto.api.v1.ErasureFollower;
 import io.millrace.proto.api.v1.QueueSpec;
 import io.millrace.proto.api.v1.RecordOriginRequest;
 import io.millrace.proto.api.v1.StreamOrigin;
 import io.millrace.proto.storage.v1.CoordinationRecord;
 import io.millrace.proto.storage.v1.CreateTopicCommand;
 import io.millrace.proto.storage.v1.DefinitionStage;
+import io.millrace.proto.storage.v1.ErasureCommand;
 import io.millrace.proto.storage.v1.GrowTopicCommand;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MoveDefinitionCommand;
@@ -94,6 +97,25 @@ class RestoredMetadataTest {
                 .as("no number is given out twice")
                 .isEqualTo(world.image().cluster().nextUid());
         assertThat(restored.version()).isGreaterThan(world.image().version());
+    }
+
+    @Test
+    void theErasuresKeepTheFollowersThatTheyGotDuringTheBackup() {
+        ErasureFollower place = ErasureFollower.newBuilder().setName("/backups").build();
+        ErasureFollower mirror = ErasureFollower.newBuilder()
+                .setName("standby")
+                .setStreamName("orders")
+                .setStreamUid(world.stream("orders").uid())
+                .build();
+        world.accept(ErasureCommands.entry(
+                ErasureCommand.newBuilder().setFollow(place.toBuilder().setName("/former"))));
+        MetadataImage before = world.image();
+        world.accept(ErasureCommands.entry(ErasureCommand.newBuilder().setForget("/former")));
+        world.accept(ErasureCommands.entry(ErasureCommand.newBuilder().setFollow(place)));
+        world.accept(ErasureCommands.entry(ErasureCommand.newBuilder().setFollow(mirror)));
+
+        assertThat(between(before, world.image()).erasures().followersOf(mirror.getStreamUid()))
+                .containsExactly(place, mirror);
     }
 
     @Test
