@@ -135,9 +135,9 @@ final class LeaderDuties {
             return Optional.empty();
         }
         ledgerCheckNanos = nanos;
-        return ErasureCommands.expired(now, time.clusterTime().millis())
-                .findAny()
-                .map(row -> ErasureCommands.entry(ErasureCommand.newBuilder().setExpire(true)));
+        return ErasureCommands.isExpiryDue(now, time.clusterTime())
+                ? Optional.of(ErasureCommands.entry(ErasureCommand.newBuilder().setExpire(true)))
+                : Optional.empty();
     }
 
     MetadataEntry finishRestore() {

@@ -3,6 +3,8 @@ package io.millrace.controller.erasure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.millrace.common.clock.ClockRule;
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.erasure.ErasureBounds;
 import io.millrace.common.erasure.KeyHashes;
 import io.millrace.common.error.ErrorCode;
@@ -57,6 +59,22 @@ class ErasureLedgerTest {
         long young = erase(10, true, "bea").getNumber();
         world.accept(EXPIRE);
         assertThat(world.image().erasures().all()).extracting(Row::number).containsExactly(young);
+    }
+
+    @Test
+    void noEntryExpiresByAJumpAheadAlone() {
+        erase(10, true, "ann");
+        world.wait(ErasureCommands.MIN_AGE);
+        erase(10, true, "bea");
+        ClusterTime now = ClusterTime.of(world.nowMillis());
+        ClusterTime jumped = ClockRule.jumped(now, ErasureCommands.MIN_AGE.toMillis());
+
+        assertThat(ErasureCommands.isExpiryDue(world.image(), now)).isTrue();
+        assertThat(ErasureCommands.isExpiryDue(world.image(), ClockRule.jumped(now, 60_000)))
+                .isTrue();
+        assertThat(ErasureCommands.isExpiryDue(world.image(), jumped)).isFalse();
+        assertThat(ErasureCommands.isExpiryDue(world.image(), jumped.plus(ClockRule.PROBATION.toMillis())))
+                .isTrue();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.millrace.controller.erasure.command;
 
 import com.google.common.collect.Comparators;
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.erasure.ErasureBounds;
 import io.millrace.common.erasure.KeyHashes;
 import io.millrace.common.metadata.BackupHistory;
@@ -264,8 +265,16 @@ public final class ErasureCommands {
                 : Outcome.done(records);
     }
 
+    /** Returns whether to propose the expiry. Its entry is stamped with the whole time, so it waits while a jump ahead would add to it. */
+    public static boolean isExpiryDue(MetadataImage image, ClusterTime now) {
+        long due = expired(image, now.expiryMillis()).limit(MAX_EXPIRED).count();
+        return due > 0
+                && (now.expiryMillis() == now.millis()
+                        || expired(image, now.millis()).count() == due);
+    }
+
     /** Returns the entries whose records nothing that the cluster knows of can bring back. */
-    public static Stream<Row> expired(MetadataImage image, long nowMillis) {
+    private static Stream<Row> expired(MetadataImage image, long nowMillis) {
         return image.erasures().rows().keySet().stream().flatMap(uid -> {
             // The source of a mirror stream is its follower too, but has had the entries first.
             boolean isCopy = image.stream(uid).filter(StreamInfo::isMirror).isPresent();
