@@ -79,6 +79,7 @@ import io.millrace.controller.status.OverdueBackup;
 import io.millrace.controller.stream.AdminApi;
 import io.millrace.controller.stream.Autoscaler;
 import io.millrace.controller.stream.GraceFindings;
+import io.millrace.controller.stream.command.GraceCommands;
 import io.millrace.controller.table.TableApi;
 import io.millrace.controller.table.state.ItemExpiry;
 import io.millrace.controller.topic.PartitionNumbering;
@@ -503,7 +504,9 @@ public final class Controller implements AutoCloseable {
     }
 
     List<Finding> retentionFindings() {
-        return Stream.concat(holds.findings(image()).stream(), GraceFindings.of(image(), nowMillis()).stream())
+        return Stream.concat(
+                        holds.findings(image()).stream(),
+                        GraceFindings.of(image(), GraceCommands.time(image(), nowMillis())).stream())
                 .toList();
     }
 

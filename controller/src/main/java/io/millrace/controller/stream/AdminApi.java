@@ -131,11 +131,7 @@ public final class AdminApi implements BindableService {
         MetadataImage image = backend.image();
         return holds.describe(
                 image,
-                Queries.summary(
-                                image,
-                                request.getStreamName(),
-                                time.clusterTime().millis())
-                        .toBuilder()
+                Queries.summary(image, request.getStreamName(), time.clusterTime()).toBuilder()
                         .setKeptAfterDeletionMillis(
                                 purges.period(image.cluster()).toMillis())
                         .build());

@@ -1,5 +1,6 @@
 package io.millrace.controller.stream;
 
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.RetentionGrace;
 import io.millrace.common.queue.Queues;
@@ -13,9 +14,9 @@ public final class GraceFindings {
 
     private GraceFindings() {}
 
-    public static List<Finding> of(MetadataImage image, long nowMillis) {
+    public static List<Finding> of(MetadataImage image, ClusterTime now) {
         return image.visibleStreams().values().stream()
-                .flatMap(stream -> RetentionGrace.end(stream, nowMillis)
+                .flatMap(stream -> RetentionGrace.end(stream, now)
                         .map(end -> Finding.Kind.RETENTION_GRACE.of("The new limits of "
                                 + Queues.owner(image, stream.name())
                                         .map(queue -> "queue " + queue.getName())

@@ -1,5 +1,6 @@
 package io.millrace.controller.stream;
 
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.NodeId;
@@ -61,13 +62,13 @@ public final class Queries {
         return response.setHasMoreShards(shards.hasNext()).build();
     }
 
-    static StreamSummary summary(MetadataImage image, String name, long nowMillis) {
+    static StreamSummary summary(MetadataImage image, String name, ClusterTime now) {
         StreamInfo stream = stream(image, name);
         return AdminTranslation.summary(stream).toBuilder()
-                .setGraceEndMillis(RetentionGrace.end(stream, nowMillis)
+                .setGraceEndMillis(RetentionGrace.end(stream, now)
                         .map(Instant::toEpochMilli)
                         .orElse(0L))
-                .putAllFormerConfigs(RetentionGrace.undoing(stream, nowMillis))
+                .putAllFormerConfigs(RetentionGrace.undoing(stream, now))
                 .setDeliveryCount(readers(image, name, Deliveries.KIND))
                 .setQueueCount(readers(image, name, Queues.KIND))
                 .build();

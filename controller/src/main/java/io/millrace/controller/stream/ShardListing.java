@@ -128,8 +128,7 @@ final class ShardListing {
 
     private Predicate<ShardInfo> filter(StreamInfo stream, PageTokens.Page page) {
         ShardFilterType type = ShardFilterType.forNumber(page.filter());
-        long expired =
-                now.expiryMillis() - RetentionGrace.period(stream, now.millis()).toMillis();
+        long expired = now.expiryMillis() - RetentionGrace.period(stream, now).toMillis();
         long horizon = Math.min(expired, oldestHeld.apply(stream).orElse(expired));
         long time = Math.max(page.filterMillis(), horizon);
         return switch (type) {

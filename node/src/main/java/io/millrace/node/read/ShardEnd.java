@@ -34,8 +34,7 @@ public final class ShardEnd {
         ShardInfo latest = stream.shard(shard.id()).orElse(shard);
         boolean expired = !latest.isOpen()
                 && latest.closedMillis()
-                                + RetentionGrace.period(
-                                                stream, time.clusterTime().millis())
+                                + RetentionGrace.period(stream, time.clusterTime())
                                         .toMillis()
                         < time.clusterTime().expiryMillis();
         return expired ? Optional.of(List.of()) : Optional.empty();

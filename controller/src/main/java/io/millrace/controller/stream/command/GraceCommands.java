@@ -1,5 +1,6 @@
 package io.millrace.controller.stream.command;
 
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataDelta;
@@ -65,7 +66,7 @@ public final class GraceCommands {
                 .setUntilMillis((stamp.nowMillis() + period + step - 1) / step * step)
                 .build();
         Map<Long, FormerLimits> byEnd = new TreeMap<>(Map.of(replaced.getUntilMillis(), replaced));
-        RetentionGrace.running(before, stamp.nowMillis())
+        RetentionGrace.running(before, time(image, stamp.nowMillis()))
                 .forEach(former -> byEnd.merge(former.getUntilMillis(), former, GraceCommands::mostGenerous));
         List<FormerLimits> kept = byEnd.values().stream()
                 .filter(former -> RetentionGrace.keepsMore(former, wanted))
@@ -76,6 +77,12 @@ public final class GraceCommands {
         List<MetadataRecord> records = new ArrayList<>(accepted.records());
         records.add(record(after, kept));
         return new Outcome.Accepted(records, accepted.response());
+    }
+
+    /** Returns a time together with the jumps that the metadata has recorded. */
+    public static ClusterTime time(MetadataImage image, long nowMillis) {
+        return new ClusterTime(
+                nowMillis, ClusterTime.Doubt.NONE, image.cluster().time().followed());
     }
 
     private static Optional<String> changedStream(MetadataEntry entry) {

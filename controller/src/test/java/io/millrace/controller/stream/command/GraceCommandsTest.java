@@ -2,6 +2,8 @@ package io.millrace.controller.stream.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.clock.ClockRule;
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.metadata.RetentionGrace;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TopicInfo;
@@ -40,20 +42,35 @@ class GraceCommandsTest {
 
         world.wait(ROUNDING);
         assertThat(period()).isEqualTo(World.DAY);
-        assertThat(RetentionGrace.end(stream(), world.nowMillis())).isEmpty();
+        assertThat(RetentionGrace.end(stream(), now())).isEmpty();
+    }
+
+    @Test
+    void aChangeAfterAJumpAheadKeepsTheEarlierGracePeriod() {
+        retention(WEEK);
+        retention(World.DAY.multipliedBy(2));
+        ClusterTime jumped = ClockRule.jumped(ClusterTime.of(world.nowMillis()), World.DAY.toMillis());
+        world.wait(World.DAY);
+        world.accept(MetadataCommands.keepTime(jumped));
+
+        retention(World.DAY);
+
+        assertThat(stream().formerLimits())
+                .extracting(FormerLimits::getRetentionMillis)
+                .contains(WEEK.toMillis());
     }
 
     @Test
     void undoingAChangeOrEndingTheGracePeriodLeavesNothingBehind() {
         configure(Map.of("retention.ms", "1000", "retention.bytes", "1"));
-        assertThat(RetentionGrace.bytes(stream(), world.nowMillis())).isEqualTo(-1);
+        assertThat(RetentionGrace.bytes(stream(), now())).isEqualTo(-1);
         configure(Map.of("retention.ms", "86400000"));
         assertThat(stream().formerLimits()).isEmpty();
 
         configure(Map.of("retention.ms", "1000", "retention.bytes", "1"));
         world.accept(GraceCommands.end("s"));
         assertThat(period()).isEqualTo(Duration.ofSeconds(1));
-        assertThat(RetentionGrace.bytes(stream(), world.nowMillis())).isEqualTo(1);
+        assertThat(RetentionGrace.bytes(stream(), now())).isEqualTo(1);
     }
 
     @Test
@@ -67,7 +84,7 @@ class GraceCommandsTest {
 
         configure(Map.of("cleanup.policy", "compact", "min.compaction.lag.ms", "5000"));
         world.wait(GRACE.plus(ROUNDING));
-        assertThat(RetentionGrace.undoing(stream(), world.nowMillis())).isEmpty();
+        assertThat(RetentionGrace.undoing(stream(), now())).isEmpty();
         assertUndone(Map.of("min.compaction.lag.ms", "0", "delete.retention.ms", "1"));
         assertUndone(Map.of("cleanup.policy", "compact,delete"));
     }
@@ -83,7 +100,7 @@ class GraceCommandsTest {
         alter(change);
         assertThat(RetentionGrace.configured(stream())).isNotEqualTo(before);
 
-        alter(RetentionGrace.undoing(stream(), world.nowMillis()));
+        alter(RetentionGrace.undoing(stream(), now()));
 
         assertThat(RetentionGrace.configured(stream())).as("%s", change).isEqualTo(before);
         world.wait(GRACE.plus(ROUNDING));
@@ -92,11 +109,9 @@ class GraceCommandsTest {
     @Test
     void theCleanupPolicyHasAGracePeriodInBothDirections() {
         configure(Map.of("cleanup.policy", "compact"));
-        assertThat(RetentionGrace.postponesCleaning(stream(), world.nowMillis()))
-                .isTrue();
+        assertThat(RetentionGrace.postponesCleaning(stream(), now())).isTrue();
         world.wait(GRACE.plus(ROUNDING));
-        assertThat(RetentionGrace.postponesCleaning(stream(), world.nowMillis()))
-                .isFalse();
+        assertThat(RetentionGrace.postponesCleaning(stream(), now())).isFalse();
 
         configure(Map.of("segment.ms", "1000"));
         assertThat(stream().retention()).isLessThanOrEqualTo(WEEK);
@@ -125,7 +140,7 @@ class GraceCommandsTest {
                 .setQueue(queue.setUpdate(spec.setRetentionSeconds(60).build().toByteString()))
                 .build());
 
-        assertThat(RetentionGrace.period(Duration.ofMinutes(1), world.stream("queue.q"), world.nowMillis()))
+        assertThat(RetentionGrace.period(Duration.ofMinutes(1), world.stream("queue.q"), now()))
                 .isEqualTo(Duration.ofHours(1));
     }
 
@@ -158,11 +173,15 @@ class GraceCommandsTest {
         world.accept(GraceCommands.withGrace(command, GRACE, world.image().cluster()));
     }
 
+    private ClusterTime now() {
+        return ClusterTime.of(world.nowMillis());
+    }
+
     private StreamInfo stream() {
         return world.stream("s");
     }
 
     private Duration period() {
-        return RetentionGrace.period(stream(), world.nowMillis());
+        return RetentionGrace.period(stream(), now());
     }
 }

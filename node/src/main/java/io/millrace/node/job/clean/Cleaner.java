@@ -148,7 +148,7 @@ public final class Cleaner {
      * unknown or in doubt, which the controllers report.
      */
     static long cleaningTime(StreamInfo stream, TimeSource time) {
-        return RetentionGrace.postponesCleaning(stream, time.clusterTime().millis())
+        return RetentionGrace.postponesCleaning(stream, time.clusterTime())
                 ? 0
                 : time.clusterTime().expiryMillis();
     }

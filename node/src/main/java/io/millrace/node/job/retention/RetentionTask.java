@@ -169,7 +169,7 @@ public final class RetentionTask {
                 .distinct()
                 .flatMap(uid -> image.stream(uid).stream())
                 .forEach(stream -> excess.putAll(
-                        sizes.excess(replica, stream, time().clusterTime().millis())));
+                        sizes.excess(replica, stream, time().clusterTime())));
         for (ShardView shard : replica.shards()) {
             Optional<StreamInfo> stream = image.stream(shard.streamUid());
             if (stream.isPresent() && !shard.move().isFrozen()) {
@@ -211,7 +211,7 @@ public final class RetentionTask {
 
     private long expiredByAge(GroupReplica replica, ShardView shard, StreamInfo stream, Duration configured) {
         long retention = RetentionGrace.period(
-                        configured, stream, time().clusterTime().millis())
+                        configured, stream, time().clusterTime())
                 .toMillis();
         long now = time().clusterTime().expiryMillis();
         if (shard.offsets().retained() == 0
@@ -259,7 +259,7 @@ public final class RetentionTask {
     }
 
     private long retentionMillis(StreamInfo stream) {
-        return RetentionGrace.period(stream, time().clusterTime().millis()).toMillis();
+        return RetentionGrace.period(stream, time().clusterTime()).toMillis();
     }
 
     private TimeSource time() {

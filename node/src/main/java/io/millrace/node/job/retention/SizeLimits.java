@@ -1,5 +1,6 @@
 package io.millrace.node.job.retention;
 
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitions;
@@ -36,8 +37,8 @@ final class SizeLimits {
     private record Known(long limit, long generation, boolean partial, SizeIndex index) {}
 
     /** Returns the offset below which records exceed the limit, for those shards of a stream on this replica that have any. */
-    Map<Long, Long> excess(GroupReplica replica, StreamInfo stream, long nowMillis) {
-        long limit = RetentionGrace.bytes(stream, nowMillis);
+    Map<Long, Long> excess(GroupReplica replica, StreamInfo stream, ClusterTime now) {
+        long limit = RetentionGrace.bytes(stream, now);
         Map<Long, Long> excess = new HashMap<>();
         for (PartitionInfo partition : limit < 0 ? List.<PartitionInfo>of() : Partitions.all(stream)) {
             long left = limit;

@@ -89,8 +89,7 @@ public record QueueDefinition(
         return Math.max(
                 0,
                 now.expiryMillis()
-                        - RetentionGrace.period(retention(), stream, now.millis())
-                                .toMillis());
+                        - RetentionGrace.period(retention(), stream, now).toMillis());
     }
 
     /** Hashes a value that a user chose, so that it appears in no row. Values of different kinds have different hashes. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.millrace.common.clock.ClockRule;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.collection.NumberedMap;
 import io.millrace.common.env.ClusterEnvironment;
@@ -65,6 +66,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pcollections.TreePMap;
 
 class RetentionTest {
@@ -286,6 +289,44 @@ class RetentionTest {
         env.advance(Duration.ofSeconds(1));
         task.run();
         assertThat(view(LOW).offsets().first()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 60})
+    void aJumpAheadDoesNotEndAGracePeriod(int jumpMinutes) {
+        append(LOW);
+        env.advance(Duration.ofHours(2));
+        long jump = Duration.ofMinutes(jumpMinutes).toMillis();
+        shorten(now().millis() + 90_000);
+        clusterEnv.time().set(ClockRule.jumped(now(), jump));
+
+        env.advance(Duration.ofSeconds(89));
+        task.run();
+        assertThat(trims()).isZero();
+
+        env.advance(Duration.ofSeconds(1));
+        task.run();
+        assertThat(trims()).isOne();
+    }
+
+    @Test
+    void aGracePeriodThatBeginsAfterAJumpLastsNoLonger() {
+        append(LOW);
+        env.advance(Duration.ofHours(2));
+        ClusterTime jumped = ClockRule.jumped(now(), DAY.toMillis());
+        clusterEnv.time().set(jumped);
+        shorten(jumped.millis() + 300_000);
+
+        env.advance(Duration.ofMinutes(5));
+        task.run();
+
+        assertThat(trims()).isOne();
+    }
+
+    private void shorten(long graceEndMillis) {
+        cluster.learn(MetadataRecords.stream(MetadataRecords.state(stream())
+                .setRetentionMillis(60_000)
+                .addFormerLimits(RetentionGrace.configured(stream()).toBuilder().setUntilMillis(graceEndMillis))));
     }
 
     private StreamInfo stream() {
