@@ -273,7 +273,8 @@ public final class DataPlane implements AutoCloseable {
         auditor = new Auditor(env, view, peers, settings.audits(), threads.audit(), threads.auditRequests(), registry);
         scrubber = new Scrubber(env.timers(), view, peers, threads.audit());
         ShardRewriter rewriter = new ShardRewriter(keys);
-        ReaderHolds readers = new ReaderHolds(view.self(), holdSource, reader.positions(), disks, registry);
+        ReaderHolds readers = new ReaderHolds(
+                view.self(), settings.retentionInterval(), holdSource, reader.positions(), disks, registry);
         cleaner = new Cleaner(
                 env,
                 view,

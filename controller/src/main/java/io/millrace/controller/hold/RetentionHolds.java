@@ -35,6 +35,8 @@ import java.util.stream.Stream;
  */
 public final class RetentionHolds {
     private static final int MAX_FINDINGS = 20;
+
+    /** The nodes keep records that can become dead letters for longer than a report is recent. */
     private static final Duration MIN_RECENT = Duration.ofMinutes(1);
 
     /** Twice the longest {@code retention.interval}. */
@@ -45,14 +47,18 @@ public final class RetentionHolds {
     private final TimeSource time;
     private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
 
-    /** @param gapNanos the time since the node's previous report, which shows its {@code retention.interval} */
-    private record Report(ExchangeHoldsRequest request, long atNanos, long gapNanos) {
+    /**
+     * @param gapNanos the time since the node's previous report
+     * @param intervalNanos the shorter of the last two gaps, which shows its {@code retention.interval} even after an interruption
+     */
+    private record Report(ExchangeHoldsRequest request, long atNanos, long gapNanos, long intervalNanos) {
         Report after(Report previous) {
-            return new Report(request, atNanos, atNanos - previous.atNanos);
+            long gap = atNanos - previous.atNanos;
+            return new Report(request, atNanos, gap, Math.min(gap, previous.gapNanos));
         }
 
         boolean isRecent(long nowNanos) {
-            return nowNanos - atNanos < Math.clamp(2 * gapNanos, MIN_RECENT.toNanos(), MAX_RECENT.toNanos());
+            return nowNanos - atNanos < Math.clamp(2 * intervalNanos, MIN_RECENT.toNanos(), MAX_RECENT.toNanos());
         }
     }
 
@@ -67,7 +73,7 @@ public final class RetentionHolds {
         reports.keySet().removeIf(node -> image.node(node).isEmpty());
         reports.merge(
                 new NodeId(request.getNodeId()),
-                new Report(request, time.monotonicNanos(), 0),
+                new Report(request, time.monotonicNanos(), 0, 0),
                 (previous, next) -> next.after(previous));
         Set<Long> wanted = Set.copyOf(request.getStreamUidsList());
         ExchangeHoldsResponse.Builder response = ExchangeHoldsResponse.newBuilder();

@@ -118,7 +118,7 @@ class HoldPositionsTest {
                 .setNodeId("n2")
                 .addStreamUids(world.image().stream("s").orElseThrow().uid())
                 .build();
-        for (int run = 0; run < 2; run++) {
+        for (int run = 0; run < 3; run++) {
             var unused = holds.exchange(world.image(), ofQueue);
             env.skip(Duration.ofSeconds(intervalSeconds));
         }
@@ -130,6 +130,11 @@ class HoldPositionsTest {
                 .singleElement()
                 .returns("dead-letters.q", HolderPositions::getHolder)
                 .returns(true, HolderPositions::getPresumed);
+
+        // That day is not the node's interval.
+        var unused = holds.exchange(world.image(), ofQueue);
+        env.skip(Duration.ofSeconds(Math.max(60, 2L * intervalSeconds)));
+        assertThat(holds.exchange(world.image(), ofShard).getHoldersList()).hasSize(1);
     }
 
     private List<String> holds() {

@@ -190,6 +190,7 @@ final class ClockWorld implements AutoCloseable {
                     report -> {},
                     new ReaderHolds(
                             self(),
+                            Duration.ofSeconds(5),
                             HoldSource.NONE,
                             new ShardPositions(RemoteBlocks.NONE),
                             new DiskGuard(

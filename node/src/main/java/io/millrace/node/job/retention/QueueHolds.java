@@ -30,6 +30,7 @@ import java.util.Set;
 final class QueueHolds {
 
     private final Set<Long> sources = new HashSet<>();
+    private final Set<Long> withReceiveLimit = new HashSet<>();
     private final List<QueueStanding> standings = new ArrayList<>();
     private final Map<Long, Standalone> standalone = new HashMap<>();
 
@@ -52,6 +53,9 @@ final class QueueHolds {
             QueueDefinition queue = QueueDefinition.of(definition, stream, holders.holds(definition));
             if (!queue.standalone() && !queue.holds().inForce(true).isEmpty()) {
                 sources.add(stream.uid());
+                if (queue.spec().getMaxReceiveCount() > 0) {
+                    withReceiveLimit.add(stream.uid());
+                }
             }
             GroupReplica replica = replicas.get(queue.group());
             if (replica != null) {
@@ -79,6 +83,11 @@ final class QueueHolds {
     /** Returns whether a queue over a stream may hold its records, wherever the queue is led. */
     boolean mayHold(long streamUid) {
         return sources.contains(streamUid);
+    }
+
+    /** Returns whether a hold can begin at any moment, because a record of a stream becomes a dead letter. */
+    boolean mayBeginToHold(long streamUid) {
+        return withReceiveLimit.contains(streamUid);
     }
 
     List<QueueStanding> standings() {

@@ -39,7 +39,11 @@ import java.util.stream.Stream;
  * and has the {@link DiskGuard} keep them from filling a disk. Only {@link #lastKnown} may be called concurrently.
  */
 public final class ReaderHolds {
+    /** With two intervals, this exceeds the time for which a controller trusts the report that a queue has no dead letters. */
+    private static final Duration REPORT_MARGIN = Duration.ofMinutes(2);
+
     private final NodeId self;
+    private final Duration reportAge;
     private final HoldSource source;
     private final ShardPositions positions;
     private final DiskGuard disks;
@@ -73,9 +77,16 @@ public final class ReaderHolds {
     /** @param mostRecords limits how many records count as held */
     private record Position(String holder, ShardHold hold, boolean throughQueue, long mostRecords) {}
 
+    /** @param interval the time between two runs */
     public ReaderHolds(
-            NodeId self, HoldSource source, ShardPositions positions, DiskGuard disks, CollectorRegistry registry) {
+            NodeId self,
+            Duration interval,
+            HoldSource source,
+            ShardPositions positions,
+            DiskGuard disks,
+            CollectorRegistry registry) {
         this.self = self;
+        reportAge = REPORT_MARGIN.plus(interval.multipliedBy(2));
         this.source = source;
         this.positions = positions;
         this.disks = disks;
@@ -89,8 +100,10 @@ public final class ReaderHolds {
     /**
      * Learns the positions in the streams of some replicas, and blocks meanwhile. The controller's metadata is at least as new as
      * the image, so it knows all of the image's shards.
+     *
+     * @param expiryMillis the time by which records expire, from before this call
      */
-    Run begin(MetadataImage image, List<GroupReplica> led) {
+    Run begin(MetadataImage image, List<GroupReplica> led, long expiryMillis) {
         HolderIndex holders = index(image);
         Set<Long> withHolders = holders.byStream().keySet().stream()
                 .flatMap(name -> image.stream(name).stream())
@@ -102,7 +115,7 @@ public final class ReaderHolds {
                 .map(ShardView::streamUid)
                 .filter(uid -> withHolders.contains(uid) || queues.mayHold(uid))
                 .collect(Collectors.toSet());
-        Run run = new Run(image, holders, queues, led, streams);
+        Run run = new Run(image, holders, queues, led, streams, expiryMillis);
         var response = source.exchange(report.toBuilder()
                 .setNodeId(self.value())
                 .addAllStreamUids(streams)
@@ -155,6 +168,7 @@ public final class ReaderHolds {
         private final QueueHolds queues;
         private final List<GroupReplica> led;
         private final Set<Long> streams;
+        private final long expiryMillis;
         private final Map<Long, List<Position>> byShard = new HashMap<>();
         private final Map<Holder, HeldRecords.Builder> held = new HashMap<>();
         private List<HeldRecords> elsewhere = List.of();
@@ -165,7 +179,9 @@ public final class ReaderHolds {
                 HolderIndex holders,
                 QueueHolds queues,
                 List<GroupReplica> led,
-                Set<Long> streams) {
+                Set<Long> streams,
+                long expiryMillis) {
+            this.expiryMillis = expiryMillis;
             this.queues = queues;
             this.image = image;
             this.holders = holders;
@@ -199,6 +215,14 @@ public final class ReaderHolds {
             return queues.owner(stream.uid())
                     .map(QueueHolds.Standalone::retention)
                     .orElse(stream.retention());
+        }
+
+        /**
+         * Returns the latest time by which a stream's records may expire. A message can become a dead letter until it expires, so its
+         * record stays until its queue's report is surely from after that.
+         */
+        long latestExpiryMillis(StreamInfo stream) {
+            return queues.mayBeginToHold(stream.uid()) ? expiryMillis - reportAge.toMillis() : Long.MAX_VALUE;
         }
 
         private List<Position> positions(ShardView shard) {

@@ -22,7 +22,6 @@ import io.millrace.node.serving.ServingContext;
 import io.millrace.proto.storage.v1.CorrectTimes;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.TrimShards;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -101,7 +100,7 @@ public final class RetentionTask {
                 .flatMap(group -> context.view().replica(group.id()).stream())
                 .filter(replica -> replica.log().leadership().ready())
                 .toList();
-        ReaderHolds.Run held = holds.begin(image, led);
+        ReaderHolds.Run held = holds.begin(image, led, now.expiryMillis());
         for (GroupReplica replica : led) {
             correctTimes(replica, now);
             replica.shards().forEach(shard -> ledShards.add(shard.uid()));
@@ -168,8 +167,7 @@ public final class RetentionTask {
                 .map(ShardView::streamUid)
                 .distinct()
                 .flatMap(uid -> image.stream(uid).stream())
-                .forEach(stream -> excess.putAll(
-                        sizes.excess(replica, stream, time().clusterTime())));
+                .forEach(stream -> excess.putAll(sizes.excess(replica, stream, time().clusterTime())));
         for (ShardView shard : replica.shards()) {
             Optional<StreamInfo> stream = image.stream(shard.streamUid());
             if (stream.isPresent() && !shard.move().isFrozen()) {
@@ -200,7 +198,7 @@ public final class RetentionTask {
             TrimShards.Builder trims) {
         long expired = excess;
         try {
-            expired = Math.max(excess, expiredByAge(replica, shard, stream, held.retention(stream)));
+            expired = Math.max(excess, expiredByAge(replica, shard, stream, held));
         } finally {
             long first = held.limit(replica, shard, expired);
             if (first > shard.offsets().first()) {
@@ -209,11 +207,10 @@ public final class RetentionTask {
         }
     }
 
-    private long expiredByAge(GroupReplica replica, ShardView shard, StreamInfo stream, Duration configured) {
-        long retention = RetentionGrace.period(
-                        configured, stream, time().clusterTime())
+    private long expiredByAge(GroupReplica replica, ShardView shard, StreamInfo stream, ReaderHolds.Run held) {
+        long retention = RetentionGrace.period(held.retention(stream), stream, time().clusterTime())
                 .toMillis();
-        long now = time().clusterTime().expiryMillis();
+        long now = Math.min(time().clusterTime().expiryMillis(), held.latestExpiryMillis(stream));
         if (shard.offsets().retained() == 0
                 || retention == TopicInfo.FOREVER.toMillis()
                 || !expiries.mayHave(shard, retention, now)) {

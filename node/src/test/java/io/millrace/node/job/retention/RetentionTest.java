@@ -48,6 +48,7 @@ import io.millrace.node.throttle.DiskGuard;
 import io.millrace.node.throttle.DiskWatermarks;
 import io.millrace.node.throttle.ReplicaDisk;
 import io.millrace.node.throttle.Throttles;
+import io.millrace.proto.api.v1.QueueSpec;
 import io.millrace.proto.internal.v1.ExchangeHoldsResponse;
 import io.millrace.proto.internal.v1.HeldRecords;
 import io.millrace.proto.internal.v1.HolderPositions;
@@ -90,7 +91,12 @@ class RetentionTest {
             () -> DiskWatermarks.DEFAULTS, group -> List.of(new ReplicaDisk(self, 0.8, 0)), env.random("disks"));
     private HoldSource holds = HoldSource.NONE;
     private final ReaderHolds readers = new ReaderHolds(
-            self, request -> holds.exchange(request), new ShardPositions(RemoteBlocks.NONE), disks, registry);
+            self,
+            Duration.ofSeconds(5),
+            request -> holds.exchange(request),
+            new ShardPositions(RemoteBlocks.NONE),
+            disks,
+            registry);
     private final RetentionTask task = new RetentionTask(
             context(),
             new ShardPositions(RemoteBlocks.NONE),
@@ -327,6 +333,34 @@ class RetentionTest {
         cluster.learn(MetadataRecords.stream(MetadataRecords.state(stream())
                 .setRetentionMillis(60_000)
                 .addFormerLimits(RetentionGrace.configured(stream()).toBuilder().setUntilMillis(graceEndMillis))));
+    }
+
+    @Test
+    void aRecordOutlastsTheReportsFromBeforeItCouldBecomeADeadLetter() {
+        cluster.learn(MetadataRecords.definition(DefinitionState.newBuilder()
+                .setKind("queue")
+                .setName("q")
+                .setStreamName(Samples.STREAM)
+                .setSpec(QueueSpec.newBuilder().setMaxReceiveCount(1).build().toByteString())
+                .build()));
+        holds = request -> CompletableFuture.completedFuture(ExchangeHoldsResponse.getDefaultInstance());
+        append(LOW);
+
+        // The queue's last report, which still counts, is from just before the record expired.
+        env.advance(DAY.plusSeconds(59));
+        task.run();
+        assertThat(trims()).isZero();
+
+        // The answer is that old by the time that this node uses it.
+        holds = request -> {
+            env.advance(Duration.ofHours(1));
+            return CompletableFuture.completedFuture(ExchangeHoldsResponse.getDefaultInstance());
+        };
+        task.run();
+        assertThat(trims()).isZero();
+
+        task.run();
+        assertThat(trims()).isOne();
     }
 
     private StreamInfo stream() {

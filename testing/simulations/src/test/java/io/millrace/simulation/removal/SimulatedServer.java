@@ -201,6 +201,7 @@ final class SimulatedServer implements ClusterView, MetadataFreshness, Environme
                         report -> {},
                         new ReaderHolds(
                                 self(),
+                                Duration.ofSeconds(5),
                                 HoldSource.NONE,
                                 reader.positions(),
                                 new DiskGuard(
