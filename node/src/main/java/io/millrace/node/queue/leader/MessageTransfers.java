@@ -1,6 +1,7 @@
 package io.millrace.node.queue.leader;
 
 import io.millrace.common.env.Environment;
+import io.millrace.common.metadata.CopyOrigins;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamOptions;
 import io.millrace.node.peer.Faults;
@@ -8,6 +9,7 @@ import io.millrace.node.queuestate.QueueView;
 import io.millrace.node.queuestate.StepResult;
 import io.millrace.node.queuestate.StoredMessage;
 import io.millrace.proto.api.v1.CopyKind;
+import io.millrace.proto.api.v1.StreamOrigin;
 import io.millrace.proto.internal.v1.TransferMessagesRequest;
 import io.millrace.proto.internal.v1.TransferredMessage;
 import io.millrace.proto.storage.v1.MoveTaskRow;
@@ -19,6 +21,7 @@ import io.millrace.proto.storage.v1.Settlement;
 import io.millrace.proto.storage.v1.TakeStep;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -231,6 +234,7 @@ final class MessageTransfers {
     private CompletableFuture<?> moveForTask(MoveTaskRow task, Bodies.Loaded loaded) {
         Map<String, TransferMessagesRequest.Builder> requests = new LinkedHashMap<>();
         List<StoredMessage> moving = new ArrayList<>();
+        Map<Long, Boolean> hadNamesake = new HashMap<>();
         for (Bodies.Message message : loaded.messages()) {
             String destination =
                     task.getDestination().isEmpty() ? message.envelope().getDeadLetterSource() : task.getDestination();
@@ -245,8 +249,16 @@ final class MessageTransfers {
                 moving.add(message.stored());
                 TransferMessagesRequest.Builder request = requests.computeIfAbsent(destination, this::request);
                 // A message that returns to the queue that it came from is stored as that queue stores it.
-                if (!destination.equals(message.envelope().getDeadLetterSource())) {
+                Optional<StreamInfo> source = host.find(destination)
+                        .filter(queue -> queue.name().equals(message.envelope().getDeadLetterSource()))
+                        .map(QueueDefinition::stream)
+                        .filter(stream ->
+                                stream.createdMillis() <= message.stored().row().getArrivalMillis())
+                        .filter(stream -> !hadNamesake.computeIfAbsent(stream.uid(), uid -> hadNamesake(stream)));
+                if (source.isEmpty()) {
                     protect(request, CopyKind.COPY_KIND_QUEUE_REDRIVE);
+                } else if (!request.hasOrigin()) {
+                    request.setOrigin(origin(source.get(), CopyKind.COPY_KIND_QUEUE_REDRIVE));
                 }
                 add(
                         request,
@@ -258,6 +270,13 @@ final class MessageTransfers {
             }
         }
         return move(List.copyOf(requests.values()), moving, loaded, task.getId());
+    }
+
+    /** Returns whether this queue has had messages of an earlier queue of the same name. They cannot be told from those of the present one. */
+    private boolean hadNamesake(StreamInfo source) {
+        return CopyOrigins.stored(host.definition().stream()).stream()
+                .anyMatch(origin ->
+                        origin.getStreamName().equals(source.name()) && origin.getStreamUid() != source.uid());
     }
 
     /** Whoever starts a task without a destination needs permission only for the queues that use this dead-letter queue. */
@@ -346,11 +365,18 @@ final class MessageTransfers {
     /** The destination gets this queue's Denies and its encryption. */
     private void protect(TransferMessagesRequest.Builder request, CopyKind kind) {
         StreamInfo own = host.definition().stream();
-        request.getOriginBuilder().setKind(kind).setStreamName(own.name()).setStreamUid(own.uid());
+        request.setOrigin(origin(own, kind));
         StreamOptions options = own.options();
         if (options.isEncrypted()) {
             request.setEncryptionKeyId(options.encryptionKeyId());
         }
+    }
+
+    private static StreamOrigin.Builder origin(StreamInfo stream, CopyKind kind) {
+        return StreamOrigin.newBuilder()
+                .setKind(kind)
+                .setStreamName(stream.name())
+                .setStreamUid(stream.uid());
     }
 
     private static TransferredMessage.Builder add(

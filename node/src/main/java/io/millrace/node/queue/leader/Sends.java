@@ -78,10 +78,18 @@ final class Sends {
                 .thenApply(sent -> response(queue, errors, sent.entries().iterator()));
     }
 
-    /** Messages are stored only once the Denies on their queue cover this one. */
+    /**
+     * Messages are stored only once the Denies on their queue cover this one. Those that return name their destination as their origin,
+     * and have no protection, so no other queue of that name may take them.
+     */
     CompletableFuture<TransferMessagesResponse> accept(TransferMessagesRequest request) {
-        var unused = standalone();
-        return request.hasOrigin()
+        QueueDefinition queue = standalone();
+        boolean returns = request.getOrigin().getStreamName().equals(queue.stream().name());
+        if (returns && request.getOrigin().getStreamUid() != queue.stream().uid()) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE, "Queue " + queue.name() + " was deleted and created again. Try again.");
+        }
+        return request.hasOrigin() && !returns
                 ? host.remember(request.getOrigin()).thenCompose(done -> storeEncrypted(request))
                 : storeEncrypted(request);
     }

@@ -5,6 +5,8 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ShardInfo;
+import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.metadata.StreamOptions;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.node.queuestate.MemoryRows;
@@ -271,7 +273,12 @@ final class GatedQueue {
                 if (isLost || restores != cluster.restores) {
                     throw unknown();
                 }
-                return cluster.get(request.getQueueName()).leader().accept(request);
+                GatedQueue target = cluster.get(request.getQueueName());
+                cluster.leaving(request, definition);
+                return target.leader().accept(request).thenApply(response -> {
+                    cluster.stored(request, definition, target.definition);
+                    return response;
+                });
             });
         }
 
@@ -283,6 +290,20 @@ final class GatedQueue {
 
         @Override
         public CompletableFuture<?> remember(StreamOrigin origin) {
+            QueueDefinition old = definition;
+            StreamInfo stream = old.stream();
+            StreamOptions options = stream.options()
+                    .withOrigins(stream.options().origins().toBuilder()
+                            .addOrigins(origin)
+                            .build());
+            definition = new QueueDefinition(
+                    old.name(),
+                    old.uid(),
+                    old.spec(),
+                    true,
+                    GatedQueues.stream((int) old.uid(), old.name(), stream.createdMillis(), options),
+                    Optional.empty(),
+                    old.holds());
             return CompletableFuture.completedFuture(null);
         }
 

@@ -5,6 +5,7 @@ import io.millrace.common.collection.NumberedMap;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.CopyOrigins;
 import io.millrace.common.metadata.QueueHolders;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamCapacity;
@@ -15,15 +16,20 @@ import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.node.queuestate.MemoryRows;
 import io.millrace.proto.api.v1.QueueSpec;
+import io.millrace.proto.internal.v1.TransferMessagesRequest;
+import io.millrace.proto.internal.v1.TransferredMessage;
 import io.millrace.proto.storage.v1.QueueEnvelope;
 import io.millrace.testkit.JumpingEnvironment;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.testkit.explore.Run;
+import io.millrace.testkit.explore.Violation;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.pcollections.TreePMap;
@@ -40,6 +46,7 @@ final class GatedQueues {
     private final Map<String, GatedQueue> queues = new TreeMap<>();
     private final Map<String, QueueDefinition> outdated = new HashMap<>();
     private final Map<String, GatedQueue> copies = new TreeMap<>();
+    private final Map<String, Set<Long>> diedIn = new HashMap<>();
     private int created;
 
     GatedQueues(Run run) {
@@ -79,14 +86,22 @@ final class GatedQueues {
     /** Replaces any queue of that name. */
     void create(String name, QueueSpec spec) {
         int uid = ++created;
+        StreamInfo stream = stream(uid, name, environment.clusterTime().millis(), StreamOptions.NONE);
+        QueueDefinition definition =
+                new QueueDefinition(name, uid, spec, true, stream, Optional.empty(), QueueHolders.Holds.NONE);
+        Optional.ofNullable(queues.put(name, new GatedQueue(run, this, definition, new MemoryRows())))
+                .ifPresent(GatedQueue::delete);
+    }
+
+    static StreamInfo stream(int uid, String name, long createdMillis, StreamOptions options) {
         NumberedMap.Edit<ShardInfo> shards = NumberedMap.<ShardInfo>empty().edit();
         shards.put(0, new ShardInfo(uid, new ShardId(0), HashKeyRange.ALL, new GroupId(uid), 0, List.of(), 0, -1));
-        StreamInfo stream = new StreamInfo(
+        return new StreamInfo(
                 uid,
                 name,
                 StreamStatus.ACTIVE,
                 Duration.ofDays(1),
-                0,
+                createdMillis,
                 1024,
                 shards.apply(),
                 TreePMap.empty(),
@@ -94,11 +109,7 @@ final class GatedQueues {
                 TreePMap.empty(),
                 TreePMap.empty(),
                 StreamCapacity.in(StreamMode.PROVISIONED),
-                StreamOptions.NONE);
-        QueueDefinition definition =
-                new QueueDefinition(name, uid, spec, true, stream, Optional.empty(), QueueHolders.Holds.NONE);
-        Optional.ofNullable(queues.put(name, new GatedQueue(run, this, definition, new MemoryRows())))
-                .ifPresent(GatedQueue::delete);
+                options);
     }
 
     void update(String name, QueueSpec spec) {
@@ -112,6 +123,27 @@ final class GatedQueues {
         QueueHolders.Holds holds = new QueueHolders.Holds(List.of(), Optional.of("dead-letters." + name));
         get(name).definition =
                 new QueueDefinition(name, old.uid(), old.spec(), true, old.stream(), Optional.empty(), holds);
+    }
+
+    /** A queue must know the origin of the messages that it gets, unless they were its own dead letters. */
+    void stored(TransferMessagesRequest request, QueueDefinition from, QueueDefinition to) {
+        boolean knowsOrigin = CopyOrigins.stored(to.stream()).stream()
+                .anyMatch(it -> it.getStreamUid() == from.stream().uid());
+        for (TransferredMessage message : request.getMessagesList()) {
+            String body = message.getEnvelope().getBody().toStringUtf8();
+            if (!knowsOrigin && !diedIn.getOrDefault(body, Set.of()).contains(to.uid())) {
+                run.violate(Violation.LEAKED, body + " is new in " + to.name() + ", which does not know its origin");
+            }
+        }
+    }
+
+    /** Notes where dead letters come from. */
+    void leaving(TransferMessagesRequest request, QueueDefinition from) {
+        request.getMessagesList().stream()
+                .map(TransferredMessage::getEnvelope)
+                .filter(it -> !it.getDeadLetterSource().isEmpty())
+                .forEach(it -> diedIn.computeIfAbsent(it.getBody().toStringUtf8(), body -> new HashSet<>())
+                        .add(from.uid()));
     }
 
     /** Begins a backup with one queue. */

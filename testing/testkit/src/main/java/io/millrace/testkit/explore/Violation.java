@@ -20,6 +20,8 @@ public enum Violation {
     DAMAGED,
     /** A status, a count or a success is untrue. */
     FALSE_REPORT,
+    /** A record has left the protection of its origin. */
+    LEAKED,
     /** An exception has escaped from a process or from the scenario. */
     EXCEPTION
 }
