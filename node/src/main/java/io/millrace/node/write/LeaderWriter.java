@@ -104,6 +104,7 @@ final class LeaderWriter {
                                 .replica()
                                 .shard(block.shardUid())
                                 .flatMap(shard -> view.image().stream(shard.streamUid()))
+                                .filter(stream -> !write.isRedrive())
                                 .flatMap(stream -> disks.holdRefusal(stream, group))
                                 .or(() -> disks.refusal(group)));
         if (refusal.isPresent()) {

@@ -6,6 +6,7 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.proto.api.v1.QueueSpec;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -43,6 +44,9 @@ public final class Queues {
 
     /** The start of the message with which a queue's policy is rejected. */
     public static final String INVALID_POLICY = "The queue's policy is invalid. ";
+
+    /** A move is repeated when its queue has a leader again, so its IDs must outlast an outage. */
+    public static final Duration MOVE_DEDUPLICATION = Duration.ofHours(24);
 
     private Queues() {}
 

@@ -42,9 +42,6 @@ final class Sends {
     private static final int MAX_TRACE_HEADER_LENGTH = 4096;
     private static final Duration DEDUPLICATION = Duration.ofMinutes(5);
 
-    /** A move is repeated when its queue has a leader again, so its IDs must outlast an outage. */
-    private static final Duration MOVE_DEDUPLICATION = Duration.ofHours(24);
-
     private static final byte[] PARTITION_KEY = {'q'};
 
     private final QueueHost host;
@@ -84,7 +81,8 @@ final class Sends {
      */
     CompletableFuture<TransferMessagesResponse> accept(TransferMessagesRequest request) {
         QueueDefinition queue = standalone();
-        boolean returns = request.getOrigin().getStreamName().equals(queue.stream().name());
+        boolean returns =
+                request.getOrigin().getStreamName().equals(queue.stream().name());
         if (returns && request.getOrigin().getStreamUid() != queue.stream().uid()) {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE, "Queue " + queue.name() + " was deleted and created again. Try again.");
@@ -121,7 +119,7 @@ final class Sends {
     }
 
     private CompletableFuture<TransferMessagesResponse> store(QueueDefinition queue, TransferMessagesRequest request) {
-        Batch batch = new Batch(queue, MOVE_DEDUPLICATION);
+        Batch batch = new Batch(queue, Queues.MOVE_DEDUPLICATION);
         for (TransferredMessage message : request.getMessagesList()) {
             ByteBuffer origin = ByteBuffer.allocate(3 * Long.BYTES)
                     .putLong(request.getSourceUid())

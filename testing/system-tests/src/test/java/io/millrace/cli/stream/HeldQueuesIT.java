@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -198,7 +199,7 @@ class HeldQueuesIT {
     }
 
     @Test
-    void onAFillingDiskOnlyAHeldQueueRejectsSends(@TempDir Path directory) {
+    void onAFillingDiskOnlyAHeldQueueRejectsSendsAndARedriveEndsThat(@TempDir Path directory) {
         AtomicLong behindMillis = new AtomicLong(DOWNTIME.toMillis());
         try (TestCluster filling = TestCluster.builder(directory)
                 .setting("retention.interval", "200ms")
@@ -207,32 +208,34 @@ class HeldQueuesIT {
                 .start()) {
             QueueClient own = filling.client().queues();
             own.create("other", QueueSettings.defaults());
+            own.create("failed", STANDALONE);
             own.create("held", ONE_RECEIVE);
-            own.send("held", NewMessage.of("poison"));
-            assertThat(own.receive("held", BRIEFLY)).hasSize(1);
-            assertThat(own.receive("held", BRIEFLY)).isEmpty();
+            own.create("moving", ONE_RECEIVE.withDeadLetterQueue("failed"));
+            for (String name : List.of("held", "moving")) {
+                own.send(name, NewMessage.of("poison"));
+                assertThat(own.receive(name, BRIEFLY)).hasSize(1);
+                assertThat(own.receive(name, BRIEFLY)).isEmpty();
+            }
+            Await.until("a dead letter has moved", () -> own.stats("failed").available() == 1);
             filling.stop(0);
             behindMillis.set(0);
             filling.restart(0);
             filling.awaitReady();
 
-            Await.until(
-                    "sends are rejected",
-                    () -> filling.client()
-                            .admin()
-                            .describeRetention("queue.held")
-                            .rejectsWrites());
+            Predicate<String> rejects = queue ->
+                    filling.client().admin().describeRetention("queue." + queue).rejectsWrites();
+            Await.until("sends are rejected", () -> rejects.test("held") && rejects.test("failed"));
             assertThatThrownBy(() -> own.send("held", NewMessage.of("more")))
                     .hasMessageContaining("millrace stream hold queue.held dead-letters.held off");
             own.send("other", NewMessage.of("job"));
 
-            own.purge("held");
+            own.update("held", QueueSettings.defaults().withDeadLetterQueue("failed"));
             Await.until(
-                    "sends are accepted",
-                    () -> !filling.client()
-                            .admin()
-                            .describeRetention("queue.held")
-                            .rejectsWrites());
+                    "the dead letter is rejected",
+                    () -> own.stats("held").toString().contains("queue.failed rejects writes"));
+            own.startMove("failed", "held", 0);
+            Await.until("the redrive has arrived", () -> own.stats("held").available() == 1);
+            Await.until("sends are accepted", () -> !rejects.test("held"));
             own.send("held", NewMessage.of("more"));
         }
     }
