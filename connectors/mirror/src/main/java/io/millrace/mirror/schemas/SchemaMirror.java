@@ -6,6 +6,7 @@ import io.millrace.proto.api.v1.CompatibilityLevel;
 import io.millrace.proto.api.v1.SubjectSummary;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -32,7 +33,7 @@ public final class SchemaMirror {
         Map<String, CompatibilityLevel> levels = Map.copyOf(
                 Maps.transformValues(originals, it -> it.getSettings().getCompatibility()));
         List<String> differing = originals.values().stream()
-                .filter(original -> !original.equals(copies.get(original.getSubject())))
+                .filter(original -> !Objects.equals(original, copies.get(original.getSubject())))
                 .map(SubjectSummary::getSubject)
                 .toList();
         Set<String> due = differing.stream()
