@@ -142,11 +142,13 @@ class GroupResetIT {
             assertThat(first.send(Requests.commit("late", ORDERS, 0, 1, ""), 8)).isPresent();
             assertThat(second.send(Requests.commit("late", ORDERS, 0, 2, ""), 8))
                     .isPresent();
-            assertThat(first.send(Requests.commit("late", ORDERS, 0, 3, ""), 8)).isPresent();
+            assertThat(first.send(Requests.commit("late", ORDERS, 0, 3, ""), 8, 2))
+                    .as("the response to a commit that another one follows")
+                    .isPresent();
             assertThat(committed("late")).containsEntry(0, 3L);
 
-            // The second copy hides whether the client has closed the connection behind it.
-            var late = second.send(Requests.commit("late", ORDERS, 0, 9, ""), 8, 2);
+            // So many copies hide whether the client has closed the connection behind them.
+            var late = second.send(Requests.commit("late", ORDERS, 0, 9, ""), 8, 2_000);
 
             assertThat(late).as("the response on a closed connection").isEmpty();
             assertThat(committed("late")).containsEntry(0, 3L);

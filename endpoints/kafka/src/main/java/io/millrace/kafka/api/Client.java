@@ -2,6 +2,7 @@ package io.millrace.kafka.api;
 
 import io.millrace.proto.api.v1.Caller;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -32,10 +33,10 @@ public interface Client {
     <T> T attachment(Class<T> type, Supplier<T> create);
 
     /**
-     * Returns whether the connection is open and is being read, so that its end would have been noticed. A further request that waits for
-     * its turn hides that end. Call this only on the thread of the connection.
+     * Reads past the requests that wait for their turn until the pause is over, and then tells whether the connection is still open. Too
+     * many such requests hide its end, which gives false. Call this only on the thread of the connection, which also completes the future.
      */
-    boolean isKnownToWait();
+    CompletableFuture<Boolean> isKnownToWaitAfter(CompletableFuture<?> pause);
 
     /** Starts no further requests of this connection for the given time. Thread-safe. */
     void pause(Duration time);

@@ -66,11 +66,11 @@ final class OutsideCommits {
 
     private CompletableFuture<KafkaGroupResponse> repeat(
             RequestContext context, CommitOffsetsRequest request, long deadline, KafkaGroupResponse rejection) {
-        return context.delay(PAUSE)
+        return context.client()
+                .isKnownToWaitAfter(context.delay(PAUSE))
                 .thenComposeAsync(
-                        paused -> {
-                            if (nanos(context) - deadline >= 0
-                                    || !context.client().isKnownToWait()) {
+                        waits -> {
+                            if (!waits || nanos(context) - deadline >= 0) {
                                 return CompletableFuture.completedFuture(rejection);
                             }
                             connectionMicros = TimeUnit.MILLISECONDS.toMicros(

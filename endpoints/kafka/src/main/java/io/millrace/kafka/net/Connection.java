@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 /**
  * One client's connection. It starts requests in order and answers them in order. A Produce request starts while earlier
  * Produce requests are in progress, and any other waits until all earlier ones are answered. The socket is read only
- * while another request could be accepted. Used only on the channel's thread, unless {@link Client} says otherwise.
+ * while another request could be accepted, or by {@link ReadAhead}. Used only on the channel's thread, unless {@link Client} says otherwise.
  */
 final class Connection extends ChannelInboundHandlerAdapter
         implements Client, ConnectionMemory.Watched, Login.Transport {
@@ -68,6 +68,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     private final WriteThrottle writes;
     private final ClientRefresh refresh;
     private final HangUp hangUp;
+    private final ReadAhead readAhead;
     private final long acceptedMicros;
     private final long acceptedEra;
 
@@ -93,6 +94,7 @@ final class Connection extends ChannelInboundHandlerAdapter
                 () -> shared.mechanisms.authenticator().writeUsage(login.caller(), writerId), shared::nanos);
         timeouts = new Timeouts(shared::nanos);
         hangUp = new HangUp(channel, shared.metrics, this::advance);
+        readAhead = new ReadAhead(channel, frames, this);
         refresh = new ClientRefresh(shared, channel.eventLoop(), hangUp);
         // A jump between these two readings must not give a time from before it the new era.
         acceptedEra = shared.era();
@@ -125,6 +127,7 @@ final class Connection extends ChannelInboundHandlerAdapter
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         advance();
+        readAhead.proceed();
     }
 
     @Override
@@ -472,8 +475,8 @@ final class Connection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public boolean isKnownToWait() {
-        return !closing && !expired && !hangUp.isDue() && pauses == 0 && waiting == null && !frames.isInFrame();
+    public CompletableFuture<Boolean> isKnownToWaitAfter(CompletableFuture<?> pause) {
+        return readAhead.findsNoEnd(pause);
     }
 
     @Override

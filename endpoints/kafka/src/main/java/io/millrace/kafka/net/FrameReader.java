@@ -69,6 +69,11 @@ final class FrameReader {
         received.add(bytes);
     }
 
+    /** Returns how many bytes have arrived that are in no frame yet. */
+    long backlogBytes() {
+        return receivedBytes;
+    }
+
     boolean isWaitingForMemory() {
         return ofShare != null && (ofPort == null || !ofPort.isGranted());
     }
