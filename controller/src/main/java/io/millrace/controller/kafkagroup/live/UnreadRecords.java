@@ -22,6 +22,8 @@ final class UnreadRecords {
 
     private record Question(long shardUid, LeasePosition position) {}
 
+    private record Wanted(ShardInfo shard, LeasePosition position) {}
+
     private static final class Answer {
         Optional<Boolean> exist = Optional.empty();
         boolean measuring;
@@ -32,7 +34,9 @@ final class UnreadRecords {
     private record Round(Map<Long, Answer> answers, CompletableFuture<Map<Long, ShardMeter.Measure>> measures) {}
 
     private final Map<Question, Answer> answers = new HashMap<>();
-    private final Map<ShardInfo, LeasePosition> wanted = new HashMap<>();
+    /** By the shard's unique number, which a move keeps, since a round has one result for each. */
+    private final Map<Long, Wanted> wanted = new HashMap<>();
+
     private Optional<Round> round = Optional.empty();
 
     /** Returns empty until the position has been measured, and while no server responds. */
@@ -44,7 +48,7 @@ final class UnreadRecords {
         });
         answer.usedMillis = now;
         if (answer.exist.orElse(true) && !answer.measuring && now >= answer.dueMillis) {
-            wanted.merge(shard, position, (first, second) -> answer.exist.isEmpty() ? second : first);
+            wanted.merge(shard.uid(), new Wanted(shard, position), (first, second) -> answer.exist.isEmpty() ? second : first);
         }
         return answer.exist;
     }
@@ -69,14 +73,16 @@ final class UnreadRecords {
     void measure(ShardMeter meter) {
         if (round.isEmpty() && !wanted.isEmpty()) {
             Map<Long, Answer> asked = new HashMap<>();
-            wanted.forEach((shard, position) -> {
-                Answer answer = answers.get(new Question(shard.uid(), position));
+            Map<ShardInfo, LeasePosition> positions = new HashMap<>();
+            wanted.forEach((shardUid, next) -> {
+                positions.put(next.shard(), next.position());
+                Answer answer = answers.get(new Question(shardUid, next.position()));
                 if (answer != null) {
                     answer.measuring = true;
-                    asked.put(shard.uid(), answer);
+                    asked.put(shardUid, answer);
                 }
             });
-            round = Optional.of(new Round(asked, meter.measureAll(Stream.of(wanted))));
+            round = Optional.of(new Round(asked, meter.measureAll(Stream.of(positions))));
             wanted.clear();
         }
     }
