@@ -3,6 +3,7 @@ package io.millrace.controller.topic.command;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.KeyHash;
+import io.millrace.common.metadata.Growth;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.Partitioning;
@@ -42,10 +43,21 @@ public final class PlacementHandlers {
         if (!(verdict instanceof Verdict.Change change)) {
             return Outcome.UNCHANGED;
         }
+        if (claim.getRouted() && movesKeys(image, stream, change.placement().hash())) {
+            return CommandRefusals.inUse("Topic " + stream.name() + " is getting more partitions; try again.");
+        }
         Outcome outcome = store(image, stamp, stream, List.of(), stream.topic().withPlacement(change.placement()));
         return outcome instanceof Refused refused && refused.code() == ErrorCode.INVALID_ARGUMENT
                 ? CommandRefusals.invalid(refused.message() + " " + PlacementRules.optOut(stream))
                 : outcome;
+    }
+
+    /** A growth that began before the first routed write has no barrier, so a key's order would be lost if it moved the key. */
+    private static boolean movesKeys(MetadataImage image, StreamInfo stream, KeyHash hash) {
+        return hash != KeyHash.MD5
+                && Growth.of(image, stream)
+                        .filter(growth -> growth.to() % growth.from() != 0)
+                        .isPresent();
     }
 
     /** Returns the settings of a new topic with its first placement. */

@@ -11,6 +11,7 @@ import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitions;
 import io.millrace.common.metadata.PlacementInfo;
+import io.millrace.common.metadata.PlacementRules;
 import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
@@ -110,6 +111,19 @@ class GrowthHandlerTest {
         finish();
         place(PlacementInfo.unused(KeyHash.MD5).withRouted(true));
         world.accept(grow(7, true));
+    }
+
+    @Test
+    void theFirstRoutedWriteWaitsForAGrowthThatMovesKeysWithoutABarrier() {
+        create(4);
+        world.accept(grow(5, true));
+        MetadataEntry claim =
+                TopicCommands.entry(TopicCommand.newBuilder().setClaimPlacement(PlacementRules.routed(topic())));
+        world.refuse(claim, ErrorCode.RESOURCE_IN_USE, "try again");
+        finish();
+
+        world.accept(grow(10, true));
+        world.accept(claim);
     }
 
     private void create(int partitions) {
