@@ -6,9 +6,9 @@ import io.millrace.proto.api.v1.CompatibilityLevel;
 import io.millrace.proto.api.v1.SubjectSummary;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Makes a cluster's registry follow another's. Thread-safe; calls block. */
 public final class SchemaMirror {
@@ -33,7 +33,7 @@ public final class SchemaMirror {
         Map<String, CompatibilityLevel> levels = Map.copyOf(
                 Maps.transformValues(originals, it -> it.getSettings().getCompatibility()));
         List<String> differing = originals.values().stream()
-                .filter(original -> !Objects.equals(original, copies.get(original.getSubject())))
+                .filter(original -> !looksSame(original, copies.get(original.getSubject())))
                 .map(SubjectSummary::getSubject)
                 .toList();
         Set<String> due = differing.stream()
@@ -45,5 +45,18 @@ public final class SchemaMirror {
             copiedLevels = levels;
         }
         return problems;
+    }
+
+    /** A cluster that has yet to be upgraded reports no highest version. No records are copied while all subjects are compared. */
+    static boolean looksSame(SubjectSummary original, @Nullable SubjectSummary copy) {
+        if (copy == null) {
+            return false;
+        }
+        if (original.getHighestVersion() == 0 || copy.getHighestVersion() == 0) {
+            return original.equals(copy.toBuilder()
+                    .setHighestVersion(original.getHighestVersion())
+                    .build());
+        }
+        return original.equals(copy);
     }
 }

@@ -48,7 +48,10 @@ final class UnreadRecords {
         });
         answer.usedMillis = now;
         if (answer.exist.orElse(true) && !answer.measuring && now >= answer.dueMillis) {
-            wanted.merge(shard.uid(), new Wanted(shard, position), (first, second) -> answer.exist.isEmpty() ? second : first);
+            wanted.merge(
+                    shard.uid(),
+                    new Wanted(shard, position),
+                    (first, second) -> answer.exist.isEmpty() ? second : first);
         }
         return answer.exist;
     }

@@ -3,12 +3,12 @@ package io.millrace.controller.kafkagroup.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
+import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.controller.group.lag.ShardMeter;
 import io.millrace.controller.group.state.LeasePosition;
-import io.millrace.common.hash.HashKeyRange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
