@@ -14,6 +14,9 @@ interface Continuity {
     /** Returns the positions that the next commit must find, or empty if none are kept. It may block, and fail as a commit does. */
     Optional<List<Mark>> required();
 
+    /** Compares with the destination now, so that {@link #required} knows of any loss. It may block, and fail as a commit does. */
+    default void refresh() {}
+
     /** Says that the destination has everything up to a record. It does not block. */
     default void committed(ConsumerRecord last) {}
 

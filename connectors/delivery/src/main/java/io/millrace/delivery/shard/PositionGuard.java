@@ -260,6 +260,14 @@ final class PositionGuard {
             return known.basis().map(LostRecords.Basis::required);
         }
 
+        /** This covers all shards of the server. */
+        @Override
+        public void refresh() {
+            if (isEnabled.getAsBoolean()) {
+                exclusively(() -> compare(List.copyOf(shards)));
+            }
+        }
+
         @Override
         public void committed(ConsumerRecord last) {
             Mark end = Mark.of(last);

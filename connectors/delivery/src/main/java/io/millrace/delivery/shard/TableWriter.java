@@ -299,6 +299,9 @@ final class TableWriter implements DeliveryMemory.Holder {
         synchronized (lock) {
             held = List.copyOf(shards);
         }
+        // The last comparison may precede a loss, and the commits of shards do not notice that those of a retry are
+        // gone.
+        held.stream().findFirst().ifPresent(shard -> shard.lease.continuity().refresh());
         for (Shard shard : held) {
             var unused = shard.lease.continuity().required();
         }
