@@ -1,5 +1,6 @@
 package io.millrace.delivery.shard;
 
+import io.millrace.delivery.retry.ErrorListing;
 import io.millrace.delivery.retry.ErrorRetry;
 import io.millrace.delivery.retry.RangeRetry;
 import io.millrace.delivery.retry.RetryLease;
@@ -22,7 +23,10 @@ class DeliveryExplorationTest extends ExplorationTest {
         HTTP,
         DECODED_HTTP,
         TRANSFORMED_HTTP,
-        TRANSFORMED_SEARCH;
+        TRANSFORMED_SEARCH,
+        HTTP_THEN_FILES,
+        FILES_THEN_HTTP,
+        ERASED_ERRORS;
 
         @Override
         public void play(Run run) {
@@ -36,6 +40,17 @@ class DeliveryExplorationTest extends ExplorationTest {
                 case DECODED_HTTP -> new DeliveryWorld(run, new ModelEndpoint(run, false), Step.DECODER).play();
                 case TRANSFORMED_HTTP -> new DeliveryWorld(run, new ModelEndpoint(run, true), Step.FUNCTION).play();
                 case TRANSFORMED_SEARCH -> new DeliveryWorld(run, new ModelIndex(run), Step.FUNCTION).play();
+                case HTTP_THEN_FILES, FILES_THEN_HTTP ->
+                    new DeliveryWorld(
+                                    run,
+                                    new ModelSuccession(new ModelEndpoint(run, false), this == FILES_THEN_HTTP),
+                                    Step.FUNCTION)
+                            .withSuccessor()
+                            .play();
+                case ERASED_ERRORS ->
+                    new DeliveryWorld(run, new ModelFiles(false), Step.DECODER)
+                            .withErasure()
+                            .play();
             }
         }
     }
@@ -60,6 +75,15 @@ class DeliveryExplorationTest extends ExplorationTest {
                 .world(Worlds.DECODED_HTTP, 1, 300)
                 .world(Worlds.TRANSFORMED_HTTP, 1, 300)
                 .world(Worlds.TRANSFORMED_SEARCH, 1, 100)
+                .world(Worlds.HTTP_THEN_FILES, 1, 0)
+                .world(Worlds.FILES_THEN_HTTP, 1, 0)
+                .world(Worlds.ERASED_ERRORS, 0, 100)
+                .replays(Worlds.HTTP_THEN_FILES, "retry1: post #1=crash", "another kind", "deletes the receipts")
+                .replays(
+                        Worlds.FILES_THEN_HTTP,
+                        "retry1: write #4=lose-response",
+                        "another kind",
+                        "deletes the receipts")
                 .lacks("A store syncs an object before it answers.", Event.POWER_LOSS)
                 .lacks("No other program changes a delivery's objects.", Event.FILE_OPERATION)
                 .finds(PlantedBug.in(Worlds.TRANSFORMED_HTTP, "a retry whose response is lost gets a new request ID")
@@ -94,10 +118,22 @@ class DeliveryExplorationTest extends ExplorationTest {
                                 "target.plan(entry.record(), 0)"))
                 .finds(PlantedBug.in(Worlds.TRANSFORMED_SEARCH, "a transformed bulk request is not staged")
                         .replacing(RangeCommitter.class, "Recipient::tracksDeadLetters", "it -> !it.isAllOrNothing()"))
+                .finds(dropsStagedRetry(Worlds.HTTP_THEN_FILES, "a later delivery to files drops a staged request"))
+                .finds(dropsStagedRetry(Worlds.FILES_THEN_HTTP, "a later delivery to an endpoint drops staged files"))
+                .finds(PlantedBug.in(Worlds.ERASED_ERRORS, "erased records are listed among the errors")
+                        .replacing(
+                                ErrorListing.class,
+                                "ErrorEraser.withoutErased(open, Compression.NONE, safeguards)",
+                                "open"))
                 .finds(PlantedBug.in(Worlds.DECODED_HTTP, "a decoded request is not staged")
                         .replacing(
                                 RangeCommitter.class,
                                 "RecordStep.canVary(range.plan().steps())",
                                 "range.isUnsorted()"));
+    }
+
+    private static PlantedBug dropsStagedRetry(Worlds world, String name) {
+        return PlantedBug.in(world, name)
+                .replacing(ErrorRetry.class, "!receipt.staged().stream().allMatch(this::canPublish)", "false");
     }
 }

@@ -1,9 +1,11 @@
 package io.millrace.delivery.shard;
 
+import com.google.protobuf.ByteString;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.TableSink;
+import io.millrace.delivery.format.ErasedLines.Fate;
 import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.proto.api.v1.Delivery;
@@ -46,11 +48,12 @@ final class DeliveryWorld {
     final ModelCluster cluster;
     final ModelSteps steps;
     final ModelBucket bucket;
+    final RetryRuns retries = new RetryRuns(this);
+    final TestSafeguards safeguards = new TestSafeguards();
 
     private final ModelDestination destination;
     private final Step step;
     private final Oracle<Integer> oracle;
-    private final RetryRuns retries = new RetryRuns(this);
     private final List<ModelCluster.State> backups = new ArrayList<>();
     private final Map<String, Target> targets = new HashMap<>();
 
@@ -64,6 +67,8 @@ final class DeliveryWorld {
     private boolean isIdle;
 
     private boolean hasHoldersOnly;
+    private boolean hasErasure;
+    private boolean hasSuccessor;
     private int produced;
     private int processes;
 
@@ -93,6 +98,18 @@ final class DeliveryWorld {
         return this;
     }
 
+    /** Creates the stream and the delivery again after the first retry of every run, instead of offering that. */
+    DeliveryWorld withSuccessor() {
+        hasSuccessor = true;
+        return this;
+    }
+
+    /** Offers an erasure in place of the events that replace the stream, to which it belongs. */
+    DeliveryWorld withErasure() {
+        hasErasure = true;
+        return this;
+    }
+
     /** Begins with the restore of the older backup of a cluster that was lost after one range, which ended with this record. */
     void playAfterRestore(int lastRecord) {
         begin();
@@ -103,7 +120,7 @@ final class DeliveryWorld {
         playOn();
     }
 
-    private void begin() {
+    void begin() {
         run.calmly(() -> destination.setUp(this));
         produce(3);
         backups.add(cluster.backUp());
@@ -118,7 +135,15 @@ final class DeliveryWorld {
         for (int round = 0; round < 2 && !hasHoldersOnly; round++) {
             deliver();
             judgeOutputs();
+            retries.checkErased();
             retries.retry();
+            retries.checkErased();
+            if (hasSuccessor && round == 0) {
+                run.assume(Event.RECREATE);
+                List<Integer> inherited = bucket.inErrors();
+                replace(cluster::recreate);
+                inherited.forEach(oracle::acknowledged); // The error output outlives the stream.
+            }
             String name = "round " + round;
             idle(() -> run.milestone(name, this::state));
         }
@@ -134,6 +159,7 @@ final class DeliveryWorld {
                 i < MAX_RETRIES && !destination.isKeyed() && !bucket.inErrors().isEmpty();
                 i++) {
             retries.retry();
+            retries.deleteRefusedReceipts();
         }
         judge();
     }
@@ -141,13 +167,14 @@ final class DeliveryWorld {
     private void offerEvents() {
         retries.offer();
         run.offer(Event.BACKUP, 2, () -> true, () -> backups.add(cluster.backUp()));
-        run.offer(Event.RESTORE, 2, () -> true, () -> restore(backups.size() - 1));
-        run.offer(Event.RESTORE, "older", 1, () -> backups.size() > 1, () -> restore(0));
+        run.offer(Event.RESTORE, 2, () -> !hasErasure, () -> restore(backups.size() - 1));
+        run.offer(Event.RESTORE, "older", 1, () -> !hasErasure && backups.size() > 1, () -> restore(0));
         run.offer(Event.UPDATE, 1, () -> isIdle, cluster::update);
         run.offer(Event.EXPIRE, 1, () -> isIdle && !cluster.unread().isEmpty(), () -> remove(0));
         run.offer(Event.COMPACT, 1, () -> isIdle && cluster.unread().size() > 2, () -> remove(2));
+        run.offer(Event.COMPACT, "erase", 1, () -> hasErasure, this::erase);
         run.offer(Event.RESHARD, 1, () -> isIdle, cluster::split);
-        run.offer(Event.RECREATE, 1, () -> true, () -> replace(cluster::recreate));
+        run.offer(Event.RECREATE, 1, () -> !hasErasure && !hasSuccessor, () -> replace(cluster::recreate));
         run.offer(Event.LEADER_CHANGE, 1, () -> true, cluster::revokeLeases);
         run.offer(Event.DENY, 1, () -> true, () -> bucket.denyErrors(true));
         run.offer(Event.CLOCK_AHEAD, 2, () -> isIdle, () -> moveClocks(CLOCK_JUMP));
@@ -179,13 +206,13 @@ final class DeliveryWorld {
         }
     }
 
-    private void judge() {
+    void judge() {
         List<Integer> errors = bucket.inErrors();
         List<Integer> waiting = new ArrayList<>(numbers(cluster.unread()));
         if (!destination.isKeyed()) {
             waiting.addAll(errors);
         }
-        oracle.judge(destination.arrived(bucket), errors, waiting);
+        oracle.judge(retries.withoutAcceptedRepeats(destination.arrived(bucket)), errors, waiting);
     }
 
     private static List<Integer> numbers(List<ConsumerRecord> records) {
@@ -194,7 +221,7 @@ final class DeliveryWorld {
 
     // ---- events
 
-    private void produce(int count) {
+    void produce(int count) {
         for (int i = 0; i < count; i++) {
             if (destination.isKeyed()) {
                 IntStream.rangeClosed(0, produced - destination.keys()).forEach(oracle::removed);
@@ -210,6 +237,17 @@ final class DeliveryWorld {
         cluster.remove(record);
         removed.add(Numbers.of(record.data()));
         release(List.of(record));
+    }
+
+    /** Erases records 0 and 1. The erasure never comes to the error files, as if they were locked. */
+    private void erase() {
+        var unused = safeguards.erase("s", ByteString.copyFromUtf8("key"), 2, Fate.UNKNOWN);
+        List<ConsumerRecord> erased = cluster.records().stream()
+                .filter(it -> Numbers.of(it.data()) < 2)
+                .toList();
+        erased.forEach(cluster::remove);
+        release(erased);
+        retries.erased(erased);
     }
 
     /** What has left the stream need not arrive, but must stay if it has arrived. */
@@ -235,7 +273,7 @@ final class DeliveryWorld {
         run.note("the stream now has " + numbers(cluster.records()));
     }
 
-    private void moveClocks(Duration by) {
+    void moveClocks(Duration by) {
         clock = clock.plus(by);
         cluster.moveClock(by);
     }
@@ -279,7 +317,7 @@ final class DeliveryWorld {
                 SERIES,
                 overlap,
                 new LoadQueue(tasks, environment.timers(), Duration.ZERO),
-                new TestSafeguards());
+                safeguards);
     }
 
     Optional<TableSink> table(DeliveryParts parts) {

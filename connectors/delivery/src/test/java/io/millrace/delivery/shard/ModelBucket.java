@@ -1,6 +1,7 @@
 package io.millrace.delivery.shard;
 
 import com.google.common.reflect.Reflection;
+import io.millrace.delivery.name.ReceiptNames;
 import io.millrace.delivery.sink.Stores;
 import io.millrace.objectstore.GatedBucket;
 import io.millrace.objectstore.ObjectStore;
@@ -84,6 +85,12 @@ final class ModelBucket implements Stores {
                 .map(Map.Entry::getValue)
                 .flatMap(it -> Numbers.inErrors(it).stream())
                 .toList();
+    }
+
+    /** Deletes the receipts of an error file, as its user can, and returns the file's records. */
+    List<Integer> deleteReceipts(String file) {
+        objects.keySet().removeIf(key -> key.startsWith(ReceiptNames.folder(file)));
+        return Numbers.inErrors(objects.get(file));
     }
 
     @Override

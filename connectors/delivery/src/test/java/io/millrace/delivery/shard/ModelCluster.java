@@ -24,6 +24,8 @@ import java.util.stream.Collectors;
 /** What a cluster stores for a delivery: its stream, of which one shard is open, its definition, and its group's leases. */
 final class ModelCluster {
 
+    static final String FIRST_DELIVERY = "d-1";
+
     private static final long START_MILLIS = 1_767_225_000_000L;
 
     /** All that a backup has. */
@@ -184,6 +186,10 @@ final class ModelCluster {
 
     Optional<Prepared> prepared(int shard) {
         return Optional.ofNullable(state.prepared.get(shard));
+    }
+
+    Optional<Mark> checkpoint(int shard) {
+        return Optional.ofNullable(state.checkpoints.get(shard));
     }
 
     void revokeLeases() {

@@ -1,5 +1,6 @@
 package io.millrace.delivery.shard;
 
+import com.google.common.collect.Streams;
 import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.destination.TableSink;
@@ -21,14 +22,18 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.iceberg.ManifestFiles;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.io.FileIO;
 
 /** An Iceberg table, whose catalog answers with Iceberg's own handlers. */
 final class ModelLake implements ModelDestination {
 
-    private final Run run;
-    private final TestLake lake = new TestLake("id integer, n integer");
+    final TestLake lake = new TestLake("id integer, n integer");
 
+    private final Run run;
     private final boolean isKeyed;
     private final int formatVersion;
 
@@ -36,6 +41,7 @@ final class ModelLake implements ModelDestination {
     private final Map<String, Integer> latest = new TreeMap<>();
 
     private boolean isSetUp;
+    private boolean hasOtherServers = true;
 
     ModelLake(Run run) {
         this(run, false, 2);
@@ -48,6 +54,29 @@ final class ModelLake implements ModelDestination {
         if (isKeyed) {
             var unused = lake.keyedBy("id");
         }
+    }
+
+    /** Leaves merges and cleanups to the world's own server. */
+    ModelLake withoutOtherServers() {
+        hasOtherServers = false;
+        return this;
+    }
+
+    /** Returns whether the bucket has all files of a version of the table. */
+    boolean isReadable(TableMetadata version) {
+        FileIO files = lake.table().io();
+        Snapshot snapshot = version.currentSnapshot();
+        if (!has(snapshot.manifestListLocation())) {
+            return false;
+        }
+        return snapshot.dataManifests(files).stream()
+                .allMatch(it -> has(it.path())
+                        && Streams.stream(ManifestFiles.readPaths(it, files, version.specsById()))
+                                .allMatch(this::has));
+    }
+
+    private boolean has(String location) {
+        return lake.objects.containsKey(location.substring(TestLake.BUCKET.length()));
     }
 
     @Override
@@ -84,10 +113,11 @@ final class ModelLake implements ModelDestination {
                 Event.FILE_OPERATION,
                 "merge",
                 2,
-                () -> lake.metadata().lastSequenceNumber() > 1,
+                () -> hasOtherServers && lake.metadata().lastSequenceNumber() > 1,
                 () -> run.start("merger", () -> merge(world)));
         run.allow(Exemption.IN_BOTH_OUTPUTS_AFTER_RESTORE);
-        run.offer(Event.FILE_OPERATION, 1, () -> true, () -> run.start("cleaner", () -> deleteOrphans(world)));
+        run.offer(
+                Event.FILE_OPERATION, 1, () -> hasOtherServers, () -> run.start("cleaner", () -> deleteOrphans(world)));
     }
 
     /** A world has too few files for any other merge than that of an idle table, so this server's clock is far ahead. */

@@ -16,6 +16,8 @@ class TableExplorationTest extends ExplorationTest {
     enum Worlds implements World {
         ICEBERG,
         ICEBERG_AFTER_RESTORE,
+        RESTORED_CATALOG,
+        RESTORED_CATALOG_WITHOUT_MERGES,
         KEYED,
         KEYED_VERSION_3,
         WAREHOUSE;
@@ -25,6 +27,8 @@ class TableExplorationTest extends ExplorationTest {
             switch (this) {
                 case ICEBERG -> new DeliveryWorld(run, new ModelLake(run), Step.DECODER).play();
                 case ICEBERG_AFTER_RESTORE -> new DeliveryWorld(run, new ModelLake(run), Step.NONE).playAfterRestore(0);
+                case RESTORED_CATALOG -> new RestoredCatalogWorld(run, true).play();
+                case RESTORED_CATALOG_WITHOUT_MERGES -> new RestoredCatalogWorld(run, false).play();
                 case KEYED -> new DeliveryWorld(run, new ModelLake(run, true, 2), Step.DECODER, Set.of(1)).play();
                 case KEYED_VERSION_3 ->
                     new DeliveryWorld(run, new ModelLake(run, true, 3), Step.NONE).playAfterRestore(2);
@@ -56,12 +60,16 @@ class TableExplorationTest extends ExplorationTest {
                         RangeLoader.class)
                 .world(Worlds.ICEBERG, 0, 20)
                 .world(Worlds.ICEBERG_AFTER_RESTORE, 0, 15)
+                .world(Worlds.RESTORED_CATALOG, 0, 3)
+                .world(Worlds.RESTORED_CATALOG_WITHOUT_MERGES, 0, 3)
                 .world(Worlds.KEYED, 0, 20)
                 .world(Worlds.KEYED_VERSION_3, 0, 15)
                 .world(Worlds.WAREHOUSE, 1, 200)
                 .replays(
                         Worlds.ICEBERG,
                         "holder1: take #2=cut; holder1: take #3=cut; retry1: read #4=recreate; retry1: read #15=freeze")
+                .replays(Worlds.RESTORED_CATALOG, "idle #1=restore:older", "restores the later state")
+                .replays(Worlds.RESTORED_CATALOG_WITHOUT_MERGES, "idle #5=restore:newer", "restores the later state")
                 .replays(Worlds.KEYED, ALL_EVENTS, THEIR_EFFECTS)
                 .replays(Worlds.KEYED_VERSION_3, ALL_EVENTS, THEIR_EFFECTS)
                 .lacks("A store and a catalog sync before they answer.", Event.POWER_LOSS)
@@ -69,6 +77,12 @@ class TableExplorationTest extends ExplorationTest {
                                 Worlds.WAREHOUSE,
                                 "a former holder writes errors for records that its successor has loaded")
                         .replacing(RangeStager.class, "if (!range.mayDifferBetweenHolders()) {", "if (true) {"))
+                .finds(PlantedBug.in(Worlds.RESTORED_CATALOG, "the cleanup deletes the files of lost commits")
+                        .replacing(TableWriter.class, "if (isTableWhole()) {", "if (true) {"))
+                .finds(PlantedBug.in(
+                                Worlds.RESTORED_CATALOG_WITHOUT_MERGES,
+                                "the cleanup relies on a comparison from before the loss")
+                        .replacing(TableWriter.class, "shard.lease.continuity().refresh()", "{}"))
                 .finds(PlantedBug.in(Worlds.KEYED_VERSION_3, "a merge copies the deleted rows")
                         .replacing(
                                 iceberg("Merge"),
