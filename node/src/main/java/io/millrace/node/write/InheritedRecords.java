@@ -1,6 +1,9 @@
 package io.millrace.node.write;
 
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.KeyHash;
+import io.millrace.common.metadata.ErasureLedger;
 import io.millrace.common.metadata.KeyHomes;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitions;
@@ -30,7 +33,8 @@ import java.util.function.Supplier;
  *
  * <p>A Kafka producer gets a barrier if there are routed writes, which topics of Kafka clients alone are spared. Only Kinesis clients and
  * the SDK write blocks of version 1. A routed write continues with the hash that explains most keys, because consumers may keep state by
- * partition. Its barrier keeps the order whatever the records show, so unreadable ones are ignored. Thread-safe.
+ * partition. Its barrier keeps the order whatever the records show, so unreadable ones are ignored. Only while a restore
+ * withholds them all does a claim fail. Thread-safe.
  */
 public final class InheritedRecords implements PlacementClaims {
     private static final int SHARDS = 4;
@@ -56,6 +60,10 @@ public final class InheritedRecords implements PlacementClaims {
         StreamInfo stream = view.image().stream(claim.getStreamUid()).orElse(null);
         if (stream == null || !matters(stream, claim)) {
             return controllers.claim(claim);
+        }
+        if (view.image().erasures().restored().containsKey(stream.uid())) {
+            return CompletableFuture.failedFuture(
+                    new MillraceException(ErrorCode.UNAVAILABLE, ErasureLedger.unreadable(stream)));
         }
         Findings findings = new Findings(stream);
         CompletableFuture<Void> read = CompletableFuture.completedFuture(null);

@@ -14,6 +14,7 @@ import io.millrace.common.batch.BatchCompression;
 import io.millrace.common.batch.BatchRecord;
 import io.millrace.common.batch.RecordHeaders;
 import io.millrace.common.hash.KeyHash;
+import io.millrace.common.metadata.ErasureLedger;
 import io.millrace.common.metadata.Partitioning;
 import io.millrace.common.metadata.PlacementInfo;
 import io.millrace.common.metadata.TopicInfo;
@@ -23,6 +24,7 @@ import io.millrace.node.fake.Samples;
 import io.millrace.node.replica.Commands;
 import io.millrace.node.write.BatcherSettings;
 import io.millrace.proto.api.v1.AppendBlocksRequest;
+import io.millrace.proto.api.v1.ErasureEntry;
 import io.millrace.proto.api.v1.PutRecordsEntry;
 import io.millrace.proto.api.v1.PutRecordsRequest;
 import io.millrace.proto.api.v1.ShardBlock;
@@ -136,6 +138,27 @@ class PlacedWritesTest {
         place(PlacementInfo.INHERITED);
         put("k");
 
+        assertThat(rig.node.claims).extracting(PlacementClaim::getUsual).containsExactly(CRC32.message());
+    }
+
+    @Test
+    void noClaimIsMadeWhileARestoreKeepsTheInheritedRecordsUnreadable() {
+        rig.append(keyed(IntStream.range(0, 100)
+                .mapToObj(number -> "key-" + number)
+                .filter(key -> CRC32.partition(UTF_8.encode(key), 2) == 0)
+                .toArray(String[]::new)));
+        place(PlacementInfo.INHERITED);
+        ErasureEntry.Builder entry = ErasureEntry.newBuilder().setNumber(1).setState(ErasureEntry.State.STATE_RESTORED);
+        entry.getErasureBuilder().setStreamUid(Samples.STREAM_UID);
+        rig.node.cluster.learn(ErasureLedger.recordOf(entry.build()));
+
+        assertThat(put("k")).isEqualTo("UNAVAILABLE");
+        assertThat(rig.append(keyed(key(1, 2))).getError()).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
+        assertThat(rig.node.claims).isEmpty();
+
+        rig.node.cluster.learn(ErasureLedger.recordOf(
+                entry.setState(ErasureEntry.State.STATE_APPLIED).build()));
+        put("k");
         assertThat(rig.node.claims).extracting(PlacementClaim::getUsual).containsExactly(CRC32.message());
     }
 
