@@ -56,7 +56,7 @@ import picocli.CommandLine.Option;
 final class StreamEraseCommand implements Callable<Integer> {
 
     static final String UNREACHED =
-            "The bytes stay in older backups, although no restore brings them back, in snapshots of the disks, and in what consumers and destinations have received.";
+            "The bytes stay in older backups, in snapshots of the disks, and in what consumers and destinations have received.";
 
     @Mixin
     private final ConnectionOptions connection;
@@ -219,10 +219,10 @@ final class StreamEraseCommand implements Callable<Integer> {
         json.put("complete", isComplete);
         json.put("recordsByKey", counts);
         json.put("destinations", result.destinations());
-        output.print(json, () -> lines(result, counts));
+        output.print(json, () -> lines(result, counts, isComplete));
     }
 
-    private List<String> lines(ErasureClient.Progress result, Map<String, Integer> counts) {
+    private List<String> lines(ErasureClient.Progress result, Map<String, Integer> counts, boolean isComplete) {
         String records = Human.count(result.erasedRecords(), "record") + " from stream '" + stream.name() + "'";
         List<String> lines = new ArrayList<>();
         lines.add(
@@ -240,7 +240,7 @@ final class StreamEraseCommand implements Callable<Integer> {
             lines.add("These destinations may have received the records. Erase them there yourself:");
             result.destinations().forEach(destination -> lines.add("  " + destination));
         }
-        lines.add(UNREACHED);
+        lines.add(UNREACHED + (isComplete && !dryRun ? " From the backups, no restore brings them back." : ""));
         return lines;
     }
 
