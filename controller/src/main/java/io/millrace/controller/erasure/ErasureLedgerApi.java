@@ -3,9 +3,12 @@ package io.millrace.controller.erasure;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.CopyOrigins;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.ErasureLedger;
 import io.millrace.common.metadata.ErasureLedger.Row;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.command.CommandRefusals;
@@ -29,6 +32,7 @@ import java.util.stream.Stream;
 /** ErasureLedgerService on a controller. The leader responds, and the others forward calls to it. Handlers do not block. */
 public final class ErasureLedgerApi implements BindableService {
     private static final int PAGE_BYTES = 1 << 20;
+    private static final int MAX_SILENT = 5;
 
     private final AdminBackend backend;
     private final AdminCalls calls;
@@ -96,14 +100,58 @@ public final class ErasureLedgerApi implements BindableService {
         return image.erasures().of(request.getStreamUid()).stream()
                 .filter(row -> row.id() == request.getErasure().getId())
                 .findFirst()
-                .map(row -> ImportErasureResponse.newBuilder()
-                        .setApplied(row.state() == ErasureEntry.State.STATE_APPLIED)
-                        .addAllUnsavedPlaces(image.erasures().followersOf(0).stream()
-                                .filter(place -> row.state() == ErasureEntry.State.STATE_APPLIED
-                                        && place.getApplied() < row.number())
-                                .map(ErasureFollower::getName)
-                                .toList())
-                        .build());
+                .map(row -> row.state() == ErasureEntry.State.STATE_APPLIED
+                        ? afterApplying(image, row)
+                        : ImportErasureResponse.getDefaultInstance());
+    }
+
+    private static ImportErasureResponse afterApplying(MetadataImage image, Row row) {
+        ImportErasureResponse.Builder response = ImportErasureResponse.newBuilder();
+        image.erasures().followersOf(0).stream()
+                .filter(place -> place.getApplied() < row.number())
+                .forEach(place -> response.addUnsavedPlaces(place.getName()));
+        boolean isApplying = false;
+        // An erasure that began in this cluster waits for the mirrors itself.
+        if (!row.entry().getSourceClusterId().isEmpty()) {
+            for (ErasureFollower mirror : image.erasures().followers().values()) {
+                long needed = needed(image, row, mirror);
+                isApplying |= mirror.getApplied() < needed;
+                if (mirror.getReceived() < needed && response.getSilentMirrorsCount() < MAX_SILENT) {
+                    response.addSilentMirrors(mirror);
+                }
+            }
+        }
+        return response.setApplied(!isApplying || response.getSilentMirrorsCount() > 0)
+                .build();
+    }
+
+    /**
+     * Returns the number that a follower must have applied for an imported entry, or 0. Only the later entries that this one has caused
+     * in the copies of its stream count, so that two clusters that follow each other do not wait for each other.
+     */
+    private static long needed(MetadataImage image, Row imported, ErasureFollower follower) {
+        StreamInfo copy = image.stream(follower.getStreamUid()).orElse(null);
+        // The follower of a mirror stream is its source, unless that is its successor.
+        if (copy == null || (copy.isMirror() && copy.mirror().getSuccessor().isEmpty())) {
+            return 0;
+        }
+        long needed = image.erasures().of(copy.uid()).stream()
+                .filter(row -> row.number() > imported.number())
+                .filter(row -> row.id() == imported.id() || row.id() == ~imported.id())
+                .map(Row::entry)
+                .filter(entry -> entry.getSourceClusterId().isEmpty())
+                .mapToLong(ErasureEntry::getNeededNumber)
+                .max()
+                .orElse(0);
+        return needed > 0 && hasRecordsOf(image, copy, imported) ? needed : 0;
+    }
+
+    private static boolean hasRecordsOf(MetadataImage image, StreamInfo copy, Row imported) {
+        String name = imported.erasure().getStreamName();
+        return DeletedStreams.publicName(copy).equals(name)
+                || CopyOrigins.withAncestors(image, CopyOrigins.stored(copy)).stream()
+                        .anyMatch(origin -> CopyOrigins.localUid(origin) == imported.streamUid()
+                                || origin.getStreamName().equals(name));
     }
 
     /** The permission was checked for the name, so the UID must belong to it. */

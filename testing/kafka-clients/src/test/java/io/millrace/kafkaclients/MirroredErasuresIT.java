@@ -205,7 +205,44 @@ class MirroredErasuresIT {
         String result = erase(east, "demoted");
 
         assertThat(west.streams().texts("demoted")).containsExactly("promoted");
-        assertThat(result).startsWith("1:").contains("If it was promoted, erase the keys there");
+        assertThat(result)
+                .startsWith("1:")
+                .contains("If it was promoted, erase the keys there")
+                .doesNotContain("no restore brings them back");
+    }
+
+    @Test
+    void anErasureFailsUntilTheMirrorOfACopyInAnotherClusterHasIt() {
+        west.streams().create("far");
+        west.streams().put("far", "ann", "FAR-original");
+        assertThat(mirror(west, east, "run", "far", "--once")).startsWith("0:");
+        putDeadLetter("far", "far-letters", "FAR-failed");
+        try (TestCluster south = TestCluster.builder(directory.resolve("south"))
+                        .unlimited()
+                        .start();
+                ExecutorService threads = Executors.newFixedThreadPool(3)) {
+            assertThat(mirror(east, south, "run", "far-letters", "--once")).startsWith("0:");
+            try {
+                var unused = threads.submit(() -> mirror(west, east, "run", "far"));
+                // With this mirror, each of two clusters follows the other.
+                unused = threads.submit(() -> mirror(east, west, "run", "far-letters"));
+
+                String result = erase(west, "far");
+
+                assertThat(south.streams().texts("far-letters")).containsExactly("FAR-failed");
+                assertThat(result).startsWith("1:").contains("a mirror of one of its copies");
+                unused = threads.submit(() -> mirror(east, south, "run", "far-letters"));
+                Await.until(
+                        "the source has the confirmation",
+                        LIMIT,
+                        () -> millrace(west, "erasure", "list").matches("(?s).*cluster +far +0.*"),
+                        () -> millrace(west, "erasure", "list"));
+                assertThat(erase(west, "far")).startsWith("0:").contains("no restore brings them back");
+                assertThat(south.streams().texts("far-letters")).isEmpty();
+            } finally {
+                threads.shutdownNow();
+            }
+        }
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Takes the erasures of a source to its copy, whose servers apply them, and tells the source how far they are. Each cluster follows the
@@ -70,8 +71,10 @@ final class ErasureMirror {
             if (isApplied || entry.getNumber() > before.getReceived()) {
                 ImportErasureResponse response = take(entry, original, copy);
                 if (isApplied && unsaved.isEmpty()) {
-                    unsaved = response.getUnsavedPlacesList().stream()
-                            .flatMap(place -> context.saveErasures().apply(place).stream())
+                    unsaved = Stream.concat(
+                                    response.getUnsavedPlacesList().stream()
+                                            .flatMap(place -> context.saveErasures().apply(place).stream()),
+                                    response.getSilentMirrorsList().stream().map(ErasureMirror::lacking))
                             .reduce((one, other) -> one + " " + other);
                 }
                 isApplied &= response.getApplied();
@@ -90,6 +93,12 @@ final class ErasureMirror {
             source.call(ErasureLedgerServiceGrpc.getFollowErasuresMethod(), after.build());
         }
         return isApplied && (unsaved.isPresent() || !due.get().getMore());
+    }
+
+    private static String lacking(ErasureFollower mirror) {
+        return "Cluster " + mirror.getName() + " has the records of stream " + mirror.getStreamName()
+                + ", and has not received an erasure yet. Let 'millrace mirror run' copy that stream there."
+                + " If its copy no longer exists, run 'millrace erasure forget " + mirror.getName() + "' here.";
     }
 
     /** An entry never returns to the cluster that it came from, where it would erase later records from copies that are new since. */

@@ -58,6 +58,7 @@ record Followers(List<String> places, List<ErasureFollower> applying, List<Erasu
         return "Cluster " + mirror.getName() + " has the records of stream " + mirror.getStreamName()
                 + ", and no mirror has taken this erasure there. Let 'millrace mirror run' copy the stream to that cluster."
                 + " If that cluster's backups lack the erasure, run 'millrace erasure save' there."
+                + " If a mirror of one of its copies lacks it, 'millrace mirror run' names that mirror."
                 + " If it was promoted, erase the keys there."
                 + " If its copy no longer exists, run 'millrace erasure forget " + mirror.getName() + "'.";
     }
