@@ -71,8 +71,7 @@ public final class InheritedRecords implements PlacementClaims {
                 .flatMap(partition -> source(stream, partition).stream())
                 .limit(SHARDS)
                 .toList()) {
-            read = read.thenComposeAsync(earlier -> read(source), executor)
-                    .thenAccept(slices -> slices.forEach(slice -> findings.add(source, slice)))
+            read = read.thenComposeAsync(earlier -> read(source, findings), executor)
                     .exceptionally(unreadable -> null);
         }
         return read.thenCompose(all -> controllers.claim(findings.addTo(claim)));
@@ -100,18 +99,22 @@ public final class InheritedRecords implements PlacementClaims {
                                         shard, replica, stored.offsets().end()))));
     }
 
-    /** Reads the newest records, or the oldest if the shard ends with a gap, as after a restore or a forced promotion. */
-    private CompletableFuture<List<BlockSlice>> read(Source source) {
-        return read(source, Math.max(0, source.end() - RECORDS))
+    /** Reads the newest records, and the oldest if those have no keys, as behind the gap of a restore or a forced promotion. */
+    private CompletableFuture<Void> read(Source source, Findings findings) {
+        int keysBefore = findings.keys;
+        long newest = Math.max(0, source.end() - RECORDS);
+        return read(source, newest, findings)
                 .thenComposeAsync(
-                        newest -> newest.isEmpty() ? read(source, 0) : CompletableFuture.completedFuture(newest),
+                        done -> newest > 0 && findings.keys == keysBefore
+                                ? read(source, 0, findings)
+                                : CompletableFuture.completedFuture(null),
                         executor);
     }
 
-    private CompletableFuture<List<BlockSlice>> read(Source source, long position) {
+    private CompletableFuture<Void> read(Source source, long position, Findings findings) {
         return reader.get()
                 .read(source.replica(), source.shard().uid(), position, new ReadLimit(RECORDS, BYTES, true, false))
-                .thenApply(page -> page.slices());
+                .thenAccept(page -> page.slices().forEach(slice -> findings.add(source, slice)));
     }
 
     /** One thread at a time. */

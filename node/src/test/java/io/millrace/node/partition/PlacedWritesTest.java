@@ -122,7 +122,7 @@ class PlacedWritesTest {
         assertThat(rig.node.claims).extracting(PlacementClaim::getFoundRouted).containsExactly(false, true);
     }
 
-    /** A restore or a forced promotion ends each shard with a gap. */
+    /** A restore or a forced promotion ends each shard with a gap, which records without keys may follow. */
     @ParameterizedTest
     @ValueSource(ints = {0, 10_000})
     void aRoutedClaimNamesTheHashOfTheInheritedKeys(int gap) {
@@ -134,6 +134,7 @@ class PlacedWritesTest {
         if (gap > 0) {
             rig.append(PartitionRig.batch(1, new long[gap]));
             rig.apply(Commands.gap(PartitionRig.FIRST.uid(), 0, keys.length, keys.length + gap, 7));
+            assertThat(rig.append(PartitionRig.batch(1, new long[1])).getError()).isEqualTo(PARTITION_ERROR_NONE);
         }
         place(PlacementInfo.INHERITED);
         put("k");
