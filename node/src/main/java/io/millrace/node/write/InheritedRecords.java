@@ -21,7 +21,6 @@ import io.millrace.proto.internal.v1.MetadataVersionResponse;
 import io.millrace.proto.storage.v1.PlacementClaim;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

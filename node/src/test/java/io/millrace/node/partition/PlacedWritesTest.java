@@ -134,7 +134,8 @@ class PlacedWritesTest {
         if (gap > 0) {
             rig.append(PartitionRig.batch(1, new long[gap]));
             rig.apply(Commands.gap(PartitionRig.FIRST.uid(), 0, keys.length, keys.length + gap, 7));
-            assertThat(rig.append(PartitionRig.batch(1, new long[1])).getError()).isEqualTo(PARTITION_ERROR_NONE);
+            assertThat(rig.append(PartitionRig.batch(1, new long[1])).getError())
+                    .isEqualTo(PARTITION_ERROR_NONE);
         }
         place(PlacementInfo.INHERITED);
         put("k");
