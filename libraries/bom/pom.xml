@@ -5,7 +5,7 @@
   <!-- Without a parent: whoever imports this gets versions of Millrace's libraries and of nothing else. -->
   <groupId>io.millrace</groupId>
   <artifactId>millrace-bom</artifactId>
-  <version>0.3.0-SNAPSHOT</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Millrace :: Bill of materials</name>
   <description>Versions of the libraries of Millrace that applications use.</description>

@@ -19,7 +19,7 @@ resources:
 images:
   - name: millrace
     newName: registry.example.com/millrace
-    newTag: 0.3.0-SNAPSHOT
+    newTag: 0.3.0
 patches:
   - path: server.yaml
     target:
